@@ -156,11 +156,7 @@ record Examination(
                         new Machine(
                                         database,
                                         new Roster(Map.of()),
-                                        new Tokens(
-                                                database::auth,
-                                                null,
-                                                System::nanoTime,
-                                                Duration.ZERO),
+                                        new Tokens(database::auth, null, Duration.ZERO),
                                         new Tally(),
                                         () -> {},
                                         () -> 0)

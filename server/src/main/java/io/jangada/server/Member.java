@@ -61,6 +61,7 @@ final class Member implements AutoCloseable {
     private final HealthService health;
     private final Watching watching;
     private final Leasing leasing;
+    private final Tokens tokens;
     private final AutoCompaction compaction;
     private final Frontend frontend;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -73,6 +74,7 @@ final class Member implements AutoCloseable {
             HealthService health,
             Watching watching,
             Leasing leasing,
+            Tokens tokens,
             AutoCompaction compaction,
             Frontend frontend) {
         this.config = config;
@@ -81,6 +83,7 @@ final class Member implements AutoCloseable {
         this.health = health;
         this.watching = watching;
         this.leasing = leasing;
+        this.tokens = tokens;
         this.compaction = compaction;
         this.frontend = frontend;
     }
@@ -93,8 +96,7 @@ final class Member implements AutoCloseable {
         GrpcTransport transport = Peers.transport(config, data);
         io.jangada.node.Config settings = settings(config, data.birth(), roster);
         Watching watching = new Watching(database::store, () -> database.auth().revision());
-        Tokens tokens =
-                new Tokens(database::auth, config.tokens(), System::nanoTime, config.tokenLife());
+        Tokens tokens = new Tokens(database::auth, config.tokens(), config.tokenLife());
         Tally tally = new Tally();
         Machine machine =
                 new Machine(database, roster, tokens, tally, watching::published, watching::linger);
@@ -137,6 +139,7 @@ final class Member implements AutoCloseable {
                     health,
                     watching,
                     leasing,
+                    tokens,
                     new AutoCompaction(replica, config.compaction()),
                     frontend);
         } catch (CannotStart refused) {
@@ -264,6 +267,7 @@ final class Member implements AutoCloseable {
         long said = System.nanoTime();
         while (!closing.get()) {
             if (readable() && (announced(clientUrls) || announce(clientUrls))) {
+                tokens.caughtUp();
                 health.serving(true);
                 LOG.log(Level.INFO, "ready to serve client requests");
                 return true;

@@ -74,9 +74,8 @@ final class Cluster implements BeforeAllCallback, AfterTestExecutionCallback, Af
     }
 
     /** A cluster that is looked at by a user, once there are users. */
-    static Cluster watchedBy(String user, String password, String... flags) {
-        return new Cluster(
-                new Site.Here(), "http://", List.of(flags), Client.builder().user(user, password));
+    static Cluster watchedBy(Site site, String user, String password, String... flags) {
+        return new Cluster(site, "http://", List.of(flags), Client.builder().user(user, password));
     }
 
     /** A cluster that elects as fast as the Raft paper's. */

@@ -38,7 +38,7 @@ final class FalseClocks implements Site {
     }
 
     /** A member's clock is so many seconds ahead of ours from now on. */
-    private void set(int member, int seconds) {
+    void set(int member, int seconds) {
         try {
             Path next = Files.writeString(directory.resolve("next"), "%+d".formatted(seconds));
             Files.move(next, file(member), StandardCopyOption.ATOMIC_MOVE);

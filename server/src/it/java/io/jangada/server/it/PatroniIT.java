@@ -7,6 +7,7 @@ import io.jangada.client.Range;
 import io.jangada.client.Users;
 import io.jangada.server.it.Program.Run;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import java.time.Duration;
  * Debian's Patroni keeps in our members which PostgreSQL is the primary, and replaces one that was
  * killed. The same happens at a real etcd. Here it is a user who may touch its own keys alone.
  */
+@Tag("long")
 final class PatroniIT {
     private static final Path CONFIGURATION = Path.of("src", "it", "clients", "patroni.yml");
 
@@ -29,7 +31,8 @@ final class PatroniIT {
     /** A lease may end so much later when its leader changes, and a replica is promoted at once. */
     private static final Duration LATER = Duration.ofSeconds(10);
 
-    @RegisterExtension static final Cluster CLUSTER = Cluster.watchedBy("root", "secret");
+    @RegisterExtension
+    static final Cluster CLUSTER = Cluster.watchedBy(new Site.Here(), "root", "secret");
 
     /** Not below {@code target}: the user postgres may not be allowed to look into the clone. */
     @TempDir private Path folder;

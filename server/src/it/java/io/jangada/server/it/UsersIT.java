@@ -3,8 +3,6 @@ package io.jangada.server.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonParser;
-
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Permission;
@@ -15,10 +13,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 
 /** What one member is told about users counts at all of them, and none tells their secrets. */
@@ -29,9 +23,10 @@ final class UsersIT {
     private static final Range HERS = Range.prefix("ann/");
 
     @RegisterExtension
-    static final Cluster CLUSTER = Cluster.watchedBy("root", ROOTS, "--log-level=debug");
+    static final Cluster CLUSTER =
+            Cluster.watchedBy(new Site.Here(), "root", ROOTS, "--log-level=debug");
 
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final JsonClient JSON = new JsonClient(CLUSTER);
 
     @BeforeAll
     static void users() {
@@ -71,13 +66,14 @@ final class UsersIT {
 
     @Test
     void whoLoggedInAtOneMemberIsKnownToAllAndTheirSecretsAreNowhere() throws Exception {
-        String token = login();
+        String token = JSON.login(0, "ann", ANNS);
         int leader = CLUSTER.awaitLeader();
         CLUSTER.kill(leader);
         CLUSTER.start(leader);
         CLUSTER.awaitServing(leader);
         for (int i = 0; i < 3; i++) {
-            assertThat(post(i, "kv/range", "{'key':'YW5u'}", token)).contains("permission denied");
+            assertThat(JSON.post(i, "kv/range", "{'key':'YW5u'}", token))
+                    .contains("permission denied");
         }
         try (Client wrong = ann(0, WRONG)) {
             assertThatThrownBy(() -> wrong.get("ann/1"))
@@ -85,36 +81,12 @@ final class UsersIT {
                     .hasMessageNotContaining(WRONG);
         }
         for (int i = 0; i < 3; i++) {
-            HttpRequest metrics = HttpRequest.newBuilder(uri(i, "/metrics")).build();
-            assertThat(HTTP.send(metrics, HttpResponse.BodyHandlers.ofString()).body())
+            assertThat(JSON.get(i, "/metrics"))
                     .contains("etcd_server_has_leader")
                     .doesNotContain(ROOTS, ANNS, WRONG, token, "$2a$");
             assertThat(CLUSTER.member(i).log())
                     .contains("INFO")
                     .doesNotContain(ROOTS, ANNS, WRONG, token, "$2a$");
         }
-    }
-
-    private static String login() throws Exception {
-        String body = "{'name':'ann','password':'" + ANNS + "'}";
-        return JsonParser.parseString(post(0, "auth/authenticate", body, ""))
-                .getAsJsonObject()
-                .get("token")
-                .getAsString();
-    }
-
-    private static URI uri(int member, String path) {
-        return URI.create("http://" + CLUSTER.endpoint(member) + path);
-    }
-
-    private static String post(int member, String path, String body, String token)
-            throws Exception {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri(member, "/v3/" + path))
-                        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-        if (!token.isEmpty()) {
-            request.header("Authorization", token);
-        }
-        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
     }
 }

@@ -58,6 +58,7 @@ public final class Machine implements StateMachine<Result> {
             tally.applied("ClusterMemberAttrSet", true, System.nanoTime() - begun);
         } else {
             Result result = database.apply(index, command);
+            tokens.review();
             tally.applied(Commands.name(command), result, System.nanoTime() - begun);
             return result;
         }

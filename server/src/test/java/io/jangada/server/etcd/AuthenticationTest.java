@@ -30,8 +30,7 @@ import java.util.concurrent.TimeUnit;
 /** A member that has not heard yet of a login at another one. */
 final class AuthenticationTest {
     private final AuthStore auth = new AuthStore(AuthStore.State.FIRST);
-    private final Tokens tokens =
-            new Tokens(() -> auth, null, System::nanoTime, Duration.ofMinutes(5));
+    private final Tokens tokens = new Tokens(() -> auth, null, Duration.ofMinutes(5));
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private final Authentication authentication =
             new Authentication(() -> auth, tokens, false, waiting::add);

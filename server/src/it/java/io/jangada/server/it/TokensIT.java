@@ -1,0 +1,68 @@
+package io.jangada.server.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.client.Users;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.util.regex.Pattern;
+
+/** Tokens that have ended do not come back. */
+@Tag("long")
+final class TokensIT {
+    private static final String PASSWORD = "secret";
+    private static final String TAKEN = "revision";
+    private static final String REFUSED = "invalid auth token";
+    private static final int HOUR = 3600;
+    private static final Pattern READY = Pattern.compile("ready to serve");
+    private static final FalseClocks CLOCKS = new FalseClocks(new Site.Here());
+
+    @RegisterExtension static final Cluster CLUSTER = Cluster.watchedBy(CLOCKS, "root", PASSWORD);
+
+    private static final JsonClient JSON = new JsonClient(CLUSTER);
+
+    @BeforeAll
+    static void root() {
+        Users users = CLUSTER.client().users();
+        users.add("root", PASSWORD);
+        users.grantRole("root", "root");
+        users.enable();
+    }
+
+    private static String read(int member, String token) throws Exception {
+        return JSON.post(member, "kv/range", "{'key':'YQ=='}", token);
+    }
+
+    private static void awaitReady(int member, int times) {
+        Await.until(
+                Cluster.name(member) + " is ready",
+                () -> READY.matcher(CLUSTER.member(member).log()).results().count() == times);
+    }
+
+    @Test
+    void aMemberThatStartsAnHourLaterTakesNewTokensOnly() throws Exception {
+        int leader = CLUSTER.awaitLeader();
+        int late = Cluster.others(leader)[0];
+        awaitReady(late, 1);
+        String old = JSON.login(leader, "root", PASSWORD);
+        assertThat(read(late, old)).contains(TAKEN);
+        CLUSTER.kill(late);
+        CLOCKS.set(late, HOUR);
+        CLUSTER.start(late);
+        awaitReady(late, 2);
+        assertThat(read(late, old)).contains(REFUSED);
+        assertThat(read(late, JSON.login(leader, "root", PASSWORD))).contains(TAKEN);
+    }
+
+    @Test
+    void allEndWhenAuthenticationIsTurnedOff() throws Exception {
+        String token = JSON.login(0, "root", PASSWORD);
+        assertThat(JSON.post(0, "auth/disable", "{}", token)).contains(TAKEN);
+        assertThat(JSON.post(0, "auth/enable", "{}", "")).contains(TAKEN);
+        assertThat(read(0, token)).contains(REFUSED);
+    }
+}
