@@ -5,6 +5,7 @@ import io.jangada.server.etcd.Version;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
+import java.lang.System.Logger.Level;
 import java.util.List;
 
 /** The processes of this module: members, a whole cluster to try, and tools for their data. */
@@ -35,14 +36,28 @@ public final class Main {
     private Main() {}
 
     /** Exits with 0, with 1 when what was asked for cannot be, or as the member says. */
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws InterruptedException {
         // It costs every hundredth buffer two stack traces; whoever looks for a leak turns it on.
         LEAK_DETECTION.stream()
                 .filter(name -> System.getProperty(name) == null)
                 .forEach(name -> System.setProperty(name, "disabled"));
         // A client could otherwise ask for one handshake after the other at hardly any cost.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        System.exit(run(arguments));
+        boolean serves = arguments.length > 0 && arguments[0].equals("server");
+        System.exit(
+                serves ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments));
+    }
+
+    /** Without picocli, which reads none of these flags, and would be a sixth of a start. */
+    private static int serve(List<String> flags) throws InterruptedException {
+        try {
+            return ServerCommand.serve(flags);
+        } catch (CannotStart refused) {
+            return refuse(refused.sentence());
+        } catch (RuntimeException accident) { // threads of the member would keep the process alive
+            System.getLogger(Main.class.getName()).log(Level.ERROR, "the start failed", accident);
+            return REFUSED;
+        }
     }
 
     static int run(String... arguments) {

@@ -26,6 +26,11 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CannotStart, InterruptedException {
+        return serve(arguments);
+    }
+
+    /** Returns when the member has stopped. */
+    static int serve(List<String> arguments) throws CannotStart, InterruptedException {
         if (arguments.contains("--help") || arguments.contains("-h")) {
             help();
             return 0;
