@@ -97,16 +97,22 @@ public final class Board {
                 known.computeIfAbsent(what, _ -> new TreeSet<>()).addAll(known(mutant));
             }
         }
-        rows.addAll(
-                crew.rows(
-                        work(
-                                List.copyOf(runs.keySet()),
-                                what ->
-                                        unchanged(
-                                                what,
-                                                Objects.requireNonNull(runs.get(what)),
-                                                known.getOrDefault(what, new TreeSet<>()),
-                                                seeds.getOrDefault(what, plan.seeds)))));
+        // One loader for all of them, so that the JVM compiles that code once.
+        try (URLClassLoader loader = workshop.loader(null)) {
+            rows.addAll(
+                    crew.rows(
+                            work(
+                                    List.copyOf(runs.keySet()),
+                                    what ->
+                                            unchanged(
+                                                    loader,
+                                                    what,
+                                                    Objects.requireNonNull(runs.get(what)),
+                                                    known.getOrDefault(what, new TreeSet<>()),
+                                                    seeds.getOrDefault(what, plan.seeds)))));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
         return rows;
     }
 
@@ -133,20 +139,18 @@ public final class Board {
     }
 
     /** No seed is run twice. */
-    private Row unchanged(String what, Mutant mutant, Set<Long> known, int seeds)
-            throws IOException {
+    private Row unchanged(
+            ClassLoader loader, String what, Mutant mutant, Set<Long> known, int seeds) {
         progress.begins(Row.UNCHANGED, what);
         List<Long> others =
                 known.stream()
                         .filter(seed -> seed < plan.firstSeed || seed >= plan.firstSeed + seeds)
                         .toList();
-        try (URLClassLoader loader = workshop.loader(null)) {
-            Verdict verdict = hunt(loader, mutant, others, seeds);
-            if (verdict instanceof Verdict.Survived(long tried, long nanos)) {
-                verdict = new Verdict.Survived(others.size() + tried, nanos);
-            }
-            return ended(new Row(Row.UNCHANGED, what, "", verdict));
+        Verdict verdict = hunt(loader, mutant, others, seeds);
+        if (verdict instanceof Verdict.Survived(long tried, long nanos)) {
+            verdict = new Verdict.Survived(others.size() + tried, nanos);
         }
+        return ended(new Row(Row.UNCHANGED, what, "", verdict));
     }
 
     private Row ended(Row row) {

@@ -72,10 +72,23 @@ public final class Workshop implements AutoCloseable {
     }
 
     /**
-     * Compiles every module that the mutant touches as a whole, since the compiler writes constants
-     * into those that use them. The folder has these modules' classes and no others.
+     * Compiles the files that the mutant changes. Where other classes would notice, as with a
+     * constant, which the compiler writes into those that use it, their modules are compiled as a
+     * whole. The folder has these classes and no others.
      */
     public synchronized Path compile(Mutant mutant) throws IOException, Misfit {
+        Path classes = Files.createDirectories(folder.resolve(mutant.id()));
+        List<String> options = List.of("-d", classes.toString());
+        compile(mutant, changedFiles(mutant), options);
+        try (URLClassLoader unchanged = loader(null)) {
+            if (!Outlines.areAlike(classes, unchanged)) {
+                compile(mutant, changedModules(mutant), options);
+            }
+        }
+        return classes;
+    }
+
+    private List<JavaFileObject> changedModules(Mutant mutant) throws IOException, Misfit {
         Map<String, String> changed = Catalogue.changed(root, mutant);
         TreeSet<String> modules = new TreeSet<>();
         mutant.edits().forEach(edit -> modules.add(edit.module()));
@@ -90,17 +103,19 @@ public final class Workshop implements AutoCloseable {
                 }
             }
         }
-        Path classes = Files.createDirectories(folder.resolve(mutant.id()));
-        compile(mutant, units, List.of("-d", classes.toString()));
-        return classes;
+        return units;
     }
 
     /** Whether the changed files compile, against all others as they are; writes no classes. */
     public synchronized void check(Mutant mutant) throws IOException, Misfit {
+        compile(mutant, changedFiles(mutant), List.of("-XDshould-stop.ifNoError=FLOW"));
+    }
+
+    private List<JavaFileObject> changedFiles(Mutant mutant) throws IOException, Misfit {
         List<JavaFileObject> units = new ArrayList<>();
         Catalogue.changed(root, mutant)
                 .forEach((path, text) -> units.add(new Text(root.resolve(path), text)));
-        compile(mutant, units, List.of("-XDshould-stop.ifNoError=FLOW"));
+        return units;
     }
 
     private void compile(Mutant mutant, List<JavaFileObject> units, List<String> more)

@@ -45,7 +45,7 @@ record Clone(Path root, Path classes) {
 
             public class Trial {
                 public static int calls;
-                private static final java.util.Set<Long> SEEN = new java.util.HashSet<>();
+                private static final java.util.Set<String> SEEN = new java.util.HashSet<>();
 
                 public static String run(String family, long first, int seeds) {
                     calls++;
@@ -53,7 +53,7 @@ record Clone(Path root, Path classes) {
                         throw new IllegalStateException("out of order");
                     }
                     for (long seed = first; seed < first + seeds; seed++) {
-                        if (demo.User.limit() == 3 && !SEEN.add(seed)) {
+                        if (demo.User.limit() == 3 && !SEEN.add(family + seed)) {
                             throw new IllegalStateException("seed " + seed + " runs twice");
                         }
                         if (demo.User.limit() != 3 && seed >= 5) {

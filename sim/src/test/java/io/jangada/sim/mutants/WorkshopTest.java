@@ -83,6 +83,22 @@ class WorkshopTest {
     }
 
     @Test
+    void aFileIsBuiltAloneUnlessOthersWouldNotice()
+            throws IOException, Misfit, ReflectiveOperationException {
+        Edit inside = new Edit(Clone.RULE, "return LIMIT;", "return 9;");
+        Edit outside = new Edit(Clone.RULE, "int twice()", "long twice()");
+        try (Workshop workshop = Clone.in(folder).workshop()) {
+            Path classes = workshop.compile(Clone.mutant("", inside));
+            assertThat(classes.resolve("demo/User.class")).doesNotExist();
+            try (URLClassLoader mutated = workshop.loader(classes)) {
+                assertThat(limit(mutated, "demo.Rule")).isEqualTo(9);
+            }
+            assertThat(workshop.compile(Clone.mutant("", outside)).resolve("demo/User.class"))
+                    .exists();
+        }
+    }
+
+    @Test
     void whatDoesNotCompileIsRefused() throws IOException {
         Clone clone = Clone.in(folder);
         try (Workshop workshop = clone.workshop()) {
