@@ -58,7 +58,11 @@
     <micrometer.version>1.16.10</micrometer.version>
     <!-- Modules that fuzz their decoders add the folder with what they share for that. -->
     <more.test.sources>src/it/java</more.test.sources>
-    <excluded.tests>slow | fuzz</excluded.tests>
+    <excluded.tests>long | slow | fuzz</excluded.tests>
+    <!-- ./check tests cores and adapters side by side. A module whose tests go by the clock says that it is an adapter. -->
+    <skip.adapters>false</skip.adapters>
+    <skip.cores>false</skip.cores>
+    <skipTests>${skip.cores}</skipTests>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
@@ -275,7 +279,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -285,7 +288,7 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>${errorprone}</arg>
-            <!-- It lives for seconds: to optimize it would cost more than all its work. -->
+            <!-- Maven on JDK 25 compiles by itself, as .mvn/jvm.config allows. Another one starts javac, which lives for seconds. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>

@@ -14,6 +14,7 @@
   <properties>
     <!-- Generated code only: nothing here is ours to lint. -->
     <xlint>-Xlint:none</xlint>
+    <errorprone>-Xlint:none</errorprone>
   </properties>
   <dependencies>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>

@@ -14,6 +14,7 @@
   <properties>
     <!-- Clients that do not read keep what they were sent, up to 1 GiB when members are slow; direct memory has the same bound. -->
     <test.heap>3g</test.heap>
+    <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

@@ -12,6 +12,7 @@
   <name>Jangada examples</name>
   <description>What the library is used for, in files of under 100 lines.</description>
   <properties>
+    <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

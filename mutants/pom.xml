@@ -10,10 +10,12 @@
   </parent>
   <artifactId>mutants</artifactId>
   <name>Jangada mutants</name>
-  <description>Every mutant of sim/mutants is noticed. A module of its own, so that it is tested beside the server.</description>
+  <description>Every mutant of sim/mutants is noticed.</description>
   <properties>
     <!-- Two seeds at a time, as in sim. -->
     <test.heap>2g</test.heap>
+    <!-- Each mutant is loaded anew, and runs for a seed or two. -->
+    <test.tier>1</test.tier>
     <!-- Tests alone: there is no folder of main classes, and javac would complain. -->
     <xlint>-Xlint:all,-processing,-classfile,-path</xlint>
   </properties>

@@ -13,6 +13,7 @@
   <description>The member process: etcd services, configuration, metrics, health.</description>
   <properties>
     <more.test.sources>../node/src/fuzz/java</more.test.sources>
+    <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

@@ -12,6 +12,7 @@
   <name>Jangada TLS</name>
   <description>Certificates from files, read again when they change.</description>
   <properties>
+    <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

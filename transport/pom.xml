@@ -13,6 +13,7 @@
   <description>gRPC between members.</description>
   <properties>
     <more.test.sources>../node/src/fuzz/java</more.test.sources>
+    <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

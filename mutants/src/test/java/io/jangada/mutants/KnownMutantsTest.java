@@ -6,11 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.sim.Main;
 
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 
@@ -22,11 +20,6 @@ final class KnownMutantsTest {
     private static final String SEEDS = "200";
     private static final String MINUTES = "3";
     private static final int MUTANTS_MIN = 50;
-
-    @BeforeAll
-    static void giveWay() throws IOException, InterruptedException {
-        Background.enter();
-    }
 
     @Test
     @SuppressWarnings("SystemOut")

@@ -28,6 +28,7 @@ final class CheckTest {
                     "grep",
                     "mkdir",
                     "mktemp",
+                    "nice",
                     "readlink",
                     "rm",
                     "sed",
@@ -117,6 +118,24 @@ final class CheckTest {
                 "@Tag(\"slow\")\nclass LongTest {\n    @Test\n}\n");
         sandbox.write("raft/src/test/java/Twins.java", "abstract class Twins {\n    @Test\n}\n");
         assertThat(sandbox.run("check").exit()).isZero();
+    }
+
+    @Test
+    void longTestsHaveToRunWhereTheyAreAskedFor() throws Exception {
+        String test = "raft/src/it/java/KillIT.java";
+        sandbox.write(test, "@Tag(\"long\")\nclass KillIT {\n    @Test\n}\n");
+        assertThat(sandbox.run("check").exit()).isZero();
+        Run run = sandbox.run("check", "--long");
+        assertFails(run, "== build: ok", "did not run: " + test, "FAILED: long");
+        assertThat(run.out()).doesNotContain("== slow");
+    }
+
+    @Test
+    void eitherOfThoseThatRunSideBySideIsHeardAndMayFail() throws Exception {
+        for (String side : List.of("skip.cores", "skip.adapters")) {
+            sandbox.command("mvn", "[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");
+            assertFails(sandbox.run("check", "--only", "slow"), "crashed", "FAILED: slow");
+        }
     }
 
     @Test

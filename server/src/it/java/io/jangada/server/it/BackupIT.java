@@ -12,6 +12,7 @@ import io.jangada.client.Result;
 import io.jangada.server.it.Program.Run;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
  * A cluster of three is saved under load, by our client and by Debian's etcdctl, lost, and restored
  * on the same addresses.
  */
+@Tag("long")
 final class BackupIT {
     private static final int KEYS = 300;
     private static final long BUMP = 1_000_000_000L;

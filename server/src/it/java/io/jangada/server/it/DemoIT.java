@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** {@code ./jangada demo} as a newcomer runs it, but on ports and in a directory of its own. */
+@Tag("long")
 final class DemoIT {
     private static final Pattern MEMBER =
             Pattern.compile("(?m)^  n[123]  http://(\\S+)  process ([0-9]+)(  leader)?$");

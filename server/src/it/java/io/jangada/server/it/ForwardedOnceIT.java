@@ -11,6 +11,7 @@ import io.jangada.client.Result;
 import io.jangada.server.Ports;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -31,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
  * follower hands over again what it does not know of (W20). Seen to fail without the duplicates
  * rule, that is when {@code Origins.admit} is always true.
  */
+@Tag("long")
 final class ForwardedOnceIT {
     private static final int TRANSACTIONS = 4_000;
     private static final int CLIENTS = 64;

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The leader's process is killed under load, with the election time-outs of the Raft paper. */
+@Tag("long")
 final class KillTheLeaderIT {
     @RegisterExtension static final Cluster CLUSTER = Cluster.fast();
 

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Kubernetes keeps all that there is in members that are as strict as can be. */
+@Tag("long")
 final class KubernetesIT {
     private static final Papers PAPERS = papers();
 

@@ -9,6 +9,7 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A lease lives for as long as its client renews it, whoever leads, and not much longer. */
+@Tag("long")
 final class LeaseIT {
     private static final int SECONDS = 6;
     private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(SECONDS + 2);

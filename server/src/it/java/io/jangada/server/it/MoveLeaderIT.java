@@ -8,6 +8,7 @@ import io.jangada.client.Client;
 import io.jangada.client.MemberStatus;
 import io.jangada.server.it.Program.Run;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The lead goes where it is sent, under load, and to whoever has the highest priority. */
+@Tag("long")
 final class MoveLeaderIT {
     private static final Duration ELECTION = Duration.ofSeconds(1);
     private static final int MOVES = 4;

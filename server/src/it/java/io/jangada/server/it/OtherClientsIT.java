@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.jangada.server.it.Program.Run;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import java.util.List;
  * Clients of etcd that others wrote do what they are there for: programs in {@code src/it/clients},
  * which pass at a real etcd, too. What they need is fetched.
  */
+@Tag("long")
 final class OtherClientsIT {
     private static final Path CLIENTS = Path.of("src", "it", "clients").toAbsolutePath();
     private static final String GOOD = "all is as it should be";

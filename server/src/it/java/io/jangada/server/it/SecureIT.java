@@ -6,6 +6,7 @@ import io.jangada.client.Client;
 import io.jangada.server.Papers;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Three members under {@code --secure}: nothing goes over the wire that is not proved and secret.
  */
+@Tag("long")
 final class SecureIT {
     private static final Papers PAPERS = papers();
 

@@ -2,6 +2,7 @@ package io.jangada.server.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Members as processes write images of their stores, forget their logs behind them, give one to a
  * member that was away, and start on them.
  */
+@Tag("long")
 final class SnapshotIT {
     private static final int ENTRIES = 500;
 

@@ -7,6 +7,7 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A watcher hears of each change once and in order, whichever members are killed under it. */
+@Tag("long")
 final class WatcherIT {
     @RegisterExtension static final Cluster CLUSTER = Cluster.fast();
 
