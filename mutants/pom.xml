@@ -14,8 +14,6 @@
   <properties>
     <!-- Two seeds at a time, as in sim. -->
     <test.heap>2g</test.heap>
-    <!-- Each mutant is loaded anew, and runs for a seed or two. -->
-    <test.tier>1</test.tier>
     <!-- Tests alone: there is no folder of main classes, and javac would complain. -->
     <xlint>-Xlint:all,-processing,-classfile,-path</xlint>
   </properties>
