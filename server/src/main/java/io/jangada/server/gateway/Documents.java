@@ -7,12 +7,16 @@ import java.nio.charset.StandardCharsets;
 
 /** Cuts what comes in pieces into the JSON objects that follow one another in it. */
 final class Documents {
+    /** More than the parser takes. What lies deeper is not looked at, nor what follows it. */
+    private static final int DEPTH_MAX = 1000;
+
     private final int bytesMax;
     private final ByteArrayOutputStream open = new ByteArrayOutputStream();
     private byte[] piece = {};
     private int at;
     private boolean whole;
     private boolean tooLarge;
+    private boolean skipping;
     private int depth;
     private boolean quoted;
     private boolean escaped;
@@ -46,21 +50,36 @@ final class Documents {
         return tooLarge;
     }
 
+    /** Whatever has not been cut yet, or comes later, is not looked at. */
+    void skipRest() {
+        skipping = true;
+    }
+
     /** The next object; null if the rest of it has not come, or there is none. */
     @Nullable String next() {
-        while (at < piece.length && !tooLarge) {
-            if (open.size() >= bytesMax) {
-                tooLarge = true;
-                open.reset();
-                break;
-            }
-            byte each = piece[at++];
-            open.write(each);
-            if (ends(each)) {
-                return take();
-            }
+        if (!skipping && gather()) {
+            return take();
         }
         return whole && !open.toString(StandardCharsets.UTF_8).isBlank() ? take() : null;
+    }
+
+    /** Goes on with the object that is open; true if it has ended. */
+    private boolean gather() {
+        int from = at;
+        int to = from + Math.min(piece.length - from, bytesMax - open.size());
+        boolean ended = false;
+        while (at < to && !ended && depth <= DEPTH_MAX) {
+            ended = ends(piece[at++]);
+        }
+        open.write(piece, from, at - from);
+        if (depth > DEPTH_MAX) {
+            skipRest();
+        } else if (!ended && at < piece.length) {
+            tooLarge = true;
+            open.reset();
+            skipRest();
+        }
+        return ended;
     }
 
     /** Whether an object ends with this byte. */

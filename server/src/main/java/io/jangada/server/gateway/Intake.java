@@ -115,11 +115,12 @@ final class Intake {
 
     /** Where a call has one request, what comes behind it is not looked at: as etcd. */
     private void take(String json) {
-        if (!any || !takesOne) {
-            any = true;
-            wanted--;
-            over = !call.take(json);
+        if (takesOne) {
+            documents.skipRest();
         }
+        any = true;
+        wanted--;
+        over = !call.take(json);
     }
 
     private void finish() {
