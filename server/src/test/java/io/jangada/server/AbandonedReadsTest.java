@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
+import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 
 import org.junit.jupiter.api.Test;
@@ -37,18 +40,30 @@ final class AbandonedReadsTest {
             for (int i = 0; i < READS; i++) {
                 reads.add(KVGrpc.newFutureStub(member.channel()).range(RANGE));
             }
-            // Behind them on their connection: all have arrived when it is answered.
-            var _ =
-                    KVGrpc.newBlockingStub(member.channel())
-                            .range(RANGE.toBuilder().clearRangeEnd().build());
+            awaitArrival(member);
             reads.forEach(read -> read.cancel(true));
-            RangeResponse answer =
-                    KVGrpc.newBlockingStub(member.channel())
-                            .withMaxInboundMessageSize(Integer.MAX_VALUE)
-                            .withDeadlineAfter(60, TimeUnit.SECONDS)
-                            .range(RANGE);
-            assertThat(answer.getCount()).isEqualTo(KEYS);
+            assertThat(readOnceLetIn(member).getCount()).isEqualTo(KEYS);
             assertThat(Series.of(member).of("etcd_mvcc_range_total")).isLessThan(READS / 2.0);
+        }
+    }
+
+    /** Of all that was sent: this is behind it on the connection, and is never sent away. */
+    private static void awaitArrival(TestMember member) {
+        var _ =
+                MaintenanceGrpc.newBlockingStub(member.channel())
+                        .status(StatusRequest.getDefaultInstance());
+    }
+
+    /** For a slow machine so many reads are too many, until it has heard that they are over. */
+    private static RangeResponse readOnceLetIn(TestMember member) {
+        KVGrpc.KVBlockingStub kv =
+                KVGrpc.newBlockingStub(member.channel()).withDeadlineAfter(60, TimeUnit.SECONDS);
+        while (true) {
+            try {
+                return kv.range(RANGE);
+            } catch (StatusRuntimeException refused) {
+                assertThat(refused).hasMessageContaining("too many requests");
+            }
         }
     }
 
