@@ -61,18 +61,7 @@ public final class Doorkeeper implements AutoCloseable {
                         Thread.ofPlatform().name("jangada-admission").daemon().factory());
         Future<?> _ =
                 looking.scheduleWithFixedDelay(
-                        () -> look(lag), EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /**
-     * No news of a loop that is late is no good news: the limit would rise more during each of its
-     * long turns than it falls at their ends, and nobody would ever be sent away.
-     */
-    void look(LoopLag loops) {
-        long lag = loops.take();
-        if (lag > Limit.LATE || !loops.isStillLate()) {
-            look(lag);
-        }
+                        () -> look(lag.take()), EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void look(long lag) {

@@ -36,11 +36,6 @@ final class LoopLag {
         return worst;
     }
 
-    /** Whether any has not come to its work since {@link #take} told that it is late. */
-    boolean isStillLate() {
-        return loops.stream().anyMatch(Loop::isStillLate);
-    }
-
     /** One of them; its thread and the one that asks meet here. */
     private static final class Loop implements Runnable {
         private final EventExecutor executor;
@@ -68,10 +63,6 @@ final class LoopLag {
                 worst = Math.max(worst, System.nanoTime() - due);
             }
             again();
-        }
-
-        synchronized boolean isStillLate() {
-            return told;
         }
 
         synchronized long take(long now) {

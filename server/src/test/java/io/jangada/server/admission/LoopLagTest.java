@@ -2,7 +2,6 @@ package io.jangada.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.etcd.Services;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.EventExecutor;
 
@@ -28,7 +27,14 @@ class LoopLagTest {
     @Test
     void aLoopThatIsStuckIsLateBeforeItGoesOn() throws InterruptedException {
         EventExecutor second = loops.iterator().next();
-        CountDownLatch free = hold(second);
+        CountDownLatch free = new CountDownLatch(1);
+        CountDownLatch stuck = new CountDownLatch(1);
+        second.execute(() -> {
+            stuck.countDown();
+            awaitQuietly(free);
+        });
+        stuck.await();
+        LockSupport.parkNanos(LONG);
 
         assertThat(lag.take()).as("while it is stuck").isGreaterThan(LONG / 2);
         assertThat(lag.take()).as("the same once more").isLessThan(LONG / 2);
@@ -49,34 +55,6 @@ class LoopLagTest {
         awaitTurn(first);
 
         assertThat(lag.take()).isLessThan(LONG / 2);
-    }
-
-    @Test
-    void theLimitDoesNotRiseWhileALoopIsStuck() throws InterruptedException {
-        Doorkeeper doorkeeper = new Doorkeeper(() -> false, Services::tooManyRequests);
-        CountDownLatch free = hold(loops.iterator().next());
-        try {
-            doorkeeper.look(lag);
-            int lowered = doorkeeper.limit();
-            assertThat(lowered).isLessThan(Limit.MOST);
-            doorkeeper.look(lag);
-            assertThat(doorkeeper.limit()).isLessThanOrEqualTo(lowered);
-        } finally {
-            free.countDown();
-        }
-    }
-
-    /** Returns when it has been stuck for long, with what frees it. */
-    private static CountDownLatch hold(EventExecutor loop) throws InterruptedException {
-        CountDownLatch free = new CountDownLatch(1);
-        CountDownLatch stuck = new CountDownLatch(1);
-        loop.execute(() -> {
-            stuck.countDown();
-            awaitQuietly(free);
-        });
-        stuck.await();
-        LockSupport.parkNanos(LONG);
-        return free;
     }
 
     /** Until it has run what was due before, and again what was due after that. */
