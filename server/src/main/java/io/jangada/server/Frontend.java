@@ -171,6 +171,7 @@ final class Frontend implements AutoCloseable {
                 .maxRequestLength(GATHERED * config.receiveBytesMax())
                 .decorator((inside, call, request) -> {
                     call.setMaxRequestLength(0);
+                    Cancellations.confine(call.log().partial().channel());
                     return inside.serve(call, request);
                 })
                 .idleTimeoutMillis(0)
