@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.server.admission.Arrivals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPipeline;
@@ -30,6 +31,7 @@ final class Connections {
         open.add(pipeline.channel());
         pipeline.addFirst(new NoUpgrade());
         Channel channel = pipeline.channel();
+        Arrivals.pace(channel.parent());
         Future<?> patience =
                 channel.eventLoop()
                         .schedule(

@@ -2,7 +2,9 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.admission.Arrivals;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
@@ -17,7 +19,8 @@ final class ConnectionsTest {
     /** The beginning of a record of TLS, which goes on for 512 bytes. */
     private static final byte[] RECORD = {22, 3, 1, 2, 0, 1};
 
-    private final EmbeddedChannel client = new EmbeddedChannel();
+    private final EmbeddedChannel client =
+            new EmbeddedChannel(new EmbeddedChannel(), DefaultChannelId.newInstance(), true, false);
 
     private void waits(int seconds) {
         client.advanceTimeBy(seconds, TimeUnit.SECONDS);
@@ -55,5 +58,11 @@ final class ConnectionsTest {
         assertThat(client.isOpen()).isTrue();
         waits(1);
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void thoseThatFollowAreTakenAtAPace() {
+        new Connections().opened(client.pipeline());
+        assertThat(client.parent().pipeline().get(Arrivals.class)).isNotNull();
     }
 }
