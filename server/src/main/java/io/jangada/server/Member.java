@@ -229,7 +229,7 @@ final class Member implements AutoCloseable {
             PeerMetrics peers)
             throws CannotStart {
         Limits limits = new Limits(config.quotaBytes(), config.txnOpsMax());
-        Doorkeeper doorkeeper = new Doorkeeper(replica::isBusy, Services::tooManyRequests);
+        Doorkeeper doorkeeper = new Doorkeeper(replica::isBusy, Services.tooManyRequests());
         Services services =
                 Services.of(
                         replica,

@@ -155,7 +155,7 @@ final class Metrics {
                 status.snapshotIndex());
         out.gauge(
                 "jangada_calls_limit",
-                "How many calls for keys and values may be under way now.",
+                "How many calls for keys and values may be under way now, unless they are small.",
                 doorkeeper.limit());
         out.counter(
                 "jangada_calls_refused_total",

@@ -1,11 +1,16 @@
 package io.jangada.server.admission;
 
+import com.google.protobuf.MessageLite;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.RpcRequest;
+import com.linecorp.armeria.common.logging.RequestLog;
 import com.linecorp.armeria.common.logging.RequestLogProperty;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 
+import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -17,14 +22,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
- * Sends calls for keys and values away before they are read, when more come than can be served: at
- * the door it costs a tenth of what it costs inside. Everything else is always let in: health,
- * maintenance, the members.
+ * Sends calls for keys and values away before they are read, when more come than can be served.
+ * Everything else is always let in: health, maintenance, the members.
  */
 public final class Doorkeeper implements AutoCloseable {
     private static final String KV = "/etcdserverpb.KV/";
@@ -34,11 +38,21 @@ public final class Doorkeeper implements AutoCloseable {
     /** A transaction may only read, which nobody knows before it is read. */
     private static final Set<String> WRITES = Set.of(KV + "Put", KV + "DeleteRange", KV + "Txn");
 
+    /**
+     * So many small calls are let in however late the loops are, or as many bytes of larger ones.
+     * That is soon done, and the loops of a member that has just started are late with any load.
+     */
+    static final int SMALL_CALLS = 1024;
+
+    /** Up to this size it is the call that costs, and not its request. */
+    private static final long SMALL_BYTES = 384;
+
     private static final long EVERY_MILLIS = 100;
 
     private final BooleanSupplier writesRefused;
-    private final Supplier<HttpResponse> refusal;
+    private final ResponseHeaders refusal;
     private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicLong bytesUnderWay = new AtomicLong();
     private final LongAdder refused = new LongAdder();
     private final Limit limit = new Limit();
     private volatile int now = Limit.MOST;
@@ -48,7 +62,7 @@ public final class Doorkeeper implements AutoCloseable {
      * @param writesRefused whether a write would be refused once it was read
      * @param refusal the answer to whoever is sent away
      */
-    public Doorkeeper(BooleanSupplier writesRefused, Supplier<HttpResponse> refusal) {
+    public Doorkeeper(BooleanSupplier writesRefused, ResponseHeaders refusal) {
         this.writesRefused = writesRefused;
         this.refusal = refusal;
     }
@@ -79,18 +93,50 @@ public final class Doorkeeper implements AutoCloseable {
         if (!ANY.contains(method)) {
             return inside.serve(call, request);
         }
-        if (underWay.get() >= now || (WRITES.contains(method) && writesRefused.getAsBoolean())) {
-            refused.increment();
-            return refusal.get();
+        RequestLog log = call.log().partial();
+        if (refuses(method)) {
+            Channel connection = log.channel();
+            if (connection != null) { // more will come from there
+                EarlyRefusal.at(connection, this::refuses, refusal);
+            }
+            return HttpResponse.of(refusal);
         }
         HttpResponse response = inside.serve(call, request);
-        underWay.incrementAndGet();
+        long bytes = Math.max(SMALL_BYTES, requestBytes(log));
+        count(1, bytes);
         // Not longer: who reads its answer slowly must not stand in the way of others.
         CompletableFuture<?> _ =
-                call.log()
-                        .whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
-                        .thenRun(underWay::decrementAndGet);
+                log.whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
+                        .thenRun(() -> count(-1, -bytes));
         return response;
+    }
+
+    /** 0 if it is not read yet. The log has its length only when the loop's turn is over. */
+    private static int requestBytes(RequestLog log) {
+        return log.isAvailable(RequestLogProperty.REQUEST_CONTENT)
+                        && log.requestContent() instanceof RpcRequest request
+                        && request.params().size() == 1
+                        && request.params().getFirst() instanceof MessageLite message
+                ? message.getSerializedSize()
+                : 0;
+    }
+
+    private void count(int calls, long bytes) {
+        underWay.addAndGet(calls);
+        bytesUnderWay.addAndGet(bytes);
+    }
+
+    /** Whether a call of {@code method} is sent away now, which is counted. */
+    private boolean refuses(String method) {
+        boolean full = underWay.get() >= now && bytesUnderWay.get() >= SMALL_CALLS * SMALL_BYTES;
+        boolean away =
+                full
+                        ? ANY.contains(method)
+                        : WRITES.contains(method) && writesRefused.getAsBoolean();
+        if (away) {
+            refused.increment();
+        }
+        return away;
     }
 
     int underWay() {

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.linecorp.armeria.common.ContentTooLargeException;
-import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.RequestContext;
 import com.linecorp.armeria.common.ResponseCompleteException;
@@ -169,15 +168,14 @@ public final class Services {
     }
 
     /** The answer to a call that is sent away before it is read. */
-    public static HttpResponse tooManyRequests() {
+    public static ResponseHeaders tooManyRequests() {
         Status status = Words.TOO_MANY_REQUESTS.exception().getStatus();
-        return HttpResponse.of(
-                ResponseHeaders.builder(HttpStatus.OK)
-                        .contentType(GrpcSerializationFormats.PROTO.mediaType())
-                        .add("grpc-status", Integer.toString(status.getCode().value()))
-                        .add("grpc-message", Objects.requireNonNull(status.getDescription()))
-                        .endOfStream(true)
-                        .build());
+        return ResponseHeaders.builder(HttpStatus.OK)
+                .contentType(GrpcSerializationFormats.PROTO.mediaType())
+                .add("grpc-status", Integer.toString(status.getCode().value()))
+                .add("grpc-message", Objects.requireNonNull(status.getDescription()))
+                .endOfStream(true)
+                .build();
     }
 
     /** Says "too large" in the words of etcd's gRPC, and logs what nobody meant to answer. */

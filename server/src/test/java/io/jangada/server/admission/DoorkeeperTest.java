@@ -14,7 +14,10 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -48,6 +51,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -57,8 +61,9 @@ class DoorkeeperTest {
 
     private boolean writesRefused;
     private final Doorkeeper doorkeeper =
-            new Doorkeeper(() -> writesRefused, Services::tooManyRequests);
+            new Doorkeeper(() -> writesRefused, Services.tooManyRequests());
     private final BlockingQueue<Runnable> inside = new LinkedBlockingQueue<>();
+    private final AtomicInteger heardOf = new AtomicInteger();
     private Server server;
     private ManagedChannel channel;
     private KVGrpc.KVStub kv;
@@ -68,6 +73,10 @@ class DoorkeeperTest {
         server =
                 Server.builder()
                         .http(0)
+                        .decorator((service, call, request) -> {
+                            heardOf.incrementAndGet();
+                            return service.serve(call, request);
+                        })
                         .service(
                                 GrpcService.builder().addService(new Waiting()).build(),
                                 doorkeeper::guard)
@@ -84,7 +93,7 @@ class DoorkeeperTest {
     void stop() {
         channel.shutdownNow();
         doorkeeper.close();
-        server.stop().join();
+        CompletableFuture<Void> _ = server.stop(); // its idle threads take seconds to end
     }
 
     /** Else the head, the message and the end of each answer leave one by one. */
@@ -151,9 +160,7 @@ class DoorkeeperTest {
 
     @Test
     void whenLoopsAreLateOnlySoManyAreLetInAtATime() throws Exception {
-        for (int i = 0; i < 20; i++) {
-            doorkeeper.look(5 * Limit.LATE);
-        }
+        beLate();
         assertThat(doorkeeper.limit()).isEqualTo(Limit.LEAST);
         List<CompletableFuture<String>> waiting = new ArrayList<>();
         List<Runnable> let = new ArrayList<>();
@@ -183,9 +190,7 @@ class DoorkeeperTest {
 
     @Test
     void whoGoesAwayMakesRoomToo() throws Exception {
-        for (int i = 0; i < 20; i++) {
-            doorkeeper.look(5 * Limit.LATE);
-        }
+        beLate();
         for (int i = 0; i < Limit.LEAST; i++) {
             CompletableFuture<String> _ = put();
             next();
@@ -195,6 +200,59 @@ class DoorkeeperTest {
         channel.shutdownNow();
 
         awaitUnderWay(0);
+    }
+
+    @Test
+    void ofSmallCallsManyAreLetInHoweverLateLoopsAre() throws Exception {
+        beLate();
+        for (int round = 0; round < 2; round++) { // and what has ended counts no more
+            List<Runnable> let = new ArrayList<>();
+            for (int i = 0; i < Doorkeeper.SMALL_CALLS; i++) {
+                CompletableFuture<String> _ = range();
+            }
+            while (let.size() < Doorkeeper.SMALL_CALLS) {
+                let.add(next());
+            }
+            assertThat(range().join()).isEqualTo(WORDS);
+            let.forEach(Runnable::run);
+            awaitUnderWay(0);
+        }
+    }
+
+    /** Each has more bytes than a connection may have on their way. */
+    @Test
+    void afterTheFirstOfAConnectionNothingIsBuiltForWhatIsRefused() {
+        writesRefused = true;
+        for (int i = 0; i < 5; i++) {
+            assertThat(put(2 << 20).join()).isEqualTo(WORDS);
+        }
+        assertThat(heardOf).hasValue(1);
+        assertThat(doorkeeper.refused()).isEqualTo(5);
+    }
+
+    @Test
+    void whoGivesUpWhatWasRefusedKeepsTheirOtherCalls() throws Exception {
+        writesRefused = true;
+        assertThat(put().join()).isEqualTo(WORDS);
+        ClientCall<PutRequest, PutResponse> unfinished =
+                channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
+        unfinished.start(new ClientCall.Listener<>() {}, new Metadata());
+        CompletableFuture<String> other = range();
+        Runnable answer = next();
+        assertThat(doorkeeper.refused()).isEqualTo(2);
+
+        unfinished.cancel("given up", null);
+
+        assertThat(put().join()).isEqualTo(WORDS);
+        answer.run();
+        assertThat(other.join()).isEqualTo("done");
+        assertThat(heardOf).as("on the same connection").hasValue(2);
+    }
+
+    private void beLate() {
+        for (int i = 0; i < 20; i++) {
+            doorkeeper.look(5 * Limit.LATE);
+        }
     }
 
     private void awaitUnderWay(int most) {
@@ -212,8 +270,12 @@ class DoorkeeperTest {
     }
 
     private CompletableFuture<String> put() {
+        return put(100_000);
+    }
+
+    private CompletableFuture<String> put(int bytes) {
         PutRequest put =
-                PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[100_000])).build();
+                PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])).build();
         return this.<PutResponse>call(out -> kv.put(put, out));
     }
 

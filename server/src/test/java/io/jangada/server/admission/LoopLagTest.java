@@ -18,16 +18,17 @@ class LoopLagTest {
 
     private final DefaultEventExecutorGroup loops = new DefaultEventExecutorGroup(2);
     private final LoopLag lag = LoopLag.of(loops);
+    private final CountDownLatch free = new CountDownLatch(1);
 
     @AfterEach
     void stop() {
+        free.countDown();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
     @Test
     void aLoopThatIsStuckIsLateBeforeItGoesOn() throws InterruptedException {
         EventExecutor second = loops.iterator().next();
-        CountDownLatch free = new CountDownLatch(1);
         CountDownLatch stuck = new CountDownLatch(1);
         second.execute(() -> {
             stuck.countDown();
@@ -37,7 +38,7 @@ class LoopLagTest {
         LockSupport.parkNanos(LONG);
 
         assertThat(lag.take()).as("while it is stuck").isGreaterThan(LONG / 2);
-        assertThat(lag.take()).as("the same once more").isLessThan(LONG / 2);
+        assertThat(lag.take()).as("and for as long as it is").isGreaterThan(LONG / 2);
         LockSupport.parkNanos(LONG);
         free.countDown();
         awaitTurn(second);
