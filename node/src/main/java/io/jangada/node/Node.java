@@ -20,6 +20,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -146,7 +147,10 @@ public final class Node<R> implements AutoCloseable {
         }
         threads.start("apply", member.applier(), apply, IDLE);
         threads.start("snapshot", member.images(), snapshot, SNAPSHOT_IDLE);
-        threads.start("raft", member.driver(), driver, config.tick());
+        // Woken at once, the journal would force the first append of a turn by itself: two forces,
+        // two acknowledgements and two commits for what came together.
+        Signal append = Objects.requireNonNull(disk.get(Lane.APPEND));
+        threads.start("raft", append.heldBy(member.driver()), driver, config.tick());
         Node<R> node = new Node<>(config, member, transport, threads);
         try {
             transport.start(member.receiver());

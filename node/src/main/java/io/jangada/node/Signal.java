@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Signal implements Runnable {
     private volatile boolean raised;
+    private volatile boolean held;
     private volatile @Nullable Thread waiting;
 
     /**
@@ -20,11 +21,38 @@ final class Signal implements Runnable {
     public void run() {
         if (!raised) {
             raised = true;
-            Thread thread = waiting;
-            if (thread != null) {
-                LockSupport.unpark(thread);
-            }
+            wake();
         }
+    }
+
+    private void wake() {
+        Thread thread = waiting;
+        if (raised && !held && thread != null) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /**
+     * {@code part}, within whose turns this wakes nobody, but when each is over. For one part only.
+     */
+    Part heldBy(Part part) {
+        return new Part() {
+            @Override
+            public boolean turn() {
+                held = true;
+                try {
+                    return part.turn();
+                } finally {
+                    held = false;
+                    wake();
+                }
+            }
+
+            @Override
+            public long patience(long usual) {
+                return part.patience(usual);
+            }
+        };
     }
 
     /** Waits until the signal is raised or {@code nanos} have passed; lowers it. */

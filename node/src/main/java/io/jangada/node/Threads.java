@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /**
@@ -44,6 +45,7 @@ final class Threads {
     void stop() {
         stopped = true;
         signals.forEach(Signal::run);
+        threads.forEach(LockSupport::unpark); // the caller may be within a turn that holds a signal
         boolean interrupted = false;
         for (Thread thread : threads) {
             while (!thread.equals(Thread.currentThread()) && thread.isAlive()) {

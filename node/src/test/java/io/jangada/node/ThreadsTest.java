@@ -4,10 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 class ThreadsTest {
+    /** As when whoever hears from the driver that the member has failed closes it. */
+    @Test
+    void theyStopAlsoWithinATurnThatHoldsTheirSignal() {
+        Threads threads = new Threads("test", (_, _) -> {});
+        Signal signal = new Signal();
+        CompletableFuture<Thread> idle = new CompletableFuture<>();
+        threads.start(
+                "idle",
+                () -> idle.complete(Thread.currentThread()),
+                signal,
+                TimeUnit.HOURS.toNanos(1));
+        while (idle.join().getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        Part stopping =
+                () -> {
+                    threads.stop();
+                    return true;
+                };
+        assertThat(CompletableFuture.supplyAsync(signal.heldBy(stopping)::turn))
+                .succeedsWithin(10, TimeUnit.SECONDS);
+    }
+
     /** Nobody raises its signal, and it would be turned once an hour. */
     @Test
     void aPartThatAsksForItIsTurnedEarlier() throws InterruptedException {
@@ -26,7 +50,11 @@ class ThreadsTest {
                     }
                 };
         Threads threads = new Threads("test", (_, _) -> {});
-        threads.start("impatient", impatient, new Signal(), TimeUnit.HOURS.toNanos(1));
+        threads.start(
+                "impatient",
+                new Signal().heldBy(impatient),
+                new Signal(),
+                TimeUnit.HOURS.toNanos(1));
 
         assertThat(turns.await(1, TimeUnit.MINUTES)).isTrue();
         threads.stop();
