@@ -7,6 +7,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -24,12 +25,15 @@ final class Connections {
     /** Within this a client says what it speaks; then it has as long again for its handshake. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
+    private static final int ANSWERS_AT_ONCE = 256;
+
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     /** Remembers a connection until it is closed, and sees to it that it keeps its protocol. */
     void opened(ChannelPipeline pipeline) {
         open.add(pipeline.channel());
         pipeline.addFirst(new NoUpgrade());
+        writeTogether(pipeline);
         Channel channel = pipeline.channel();
         Arrivals.pace(channel.parent());
         Future<?> patience =
@@ -39,6 +43,17 @@ final class Connections {
                                 SILENCE.toSeconds(),
                                 TimeUnit.SECONDS);
         ChannelFuture _ = channel.closeFuture().addListener(_ -> patience.cancel(false));
+    }
+
+    /**
+     * The answers of one turn of the event loop leave in one write. Armeria's own handler does that
+     * only while it reads, and what was committed together is answered later.
+     */
+    private static void writeTogether(ChannelPipeline pipeline) {
+        pipeline.replace(
+                FlushConsolidationHandler.class,
+                null,
+                new FlushConsolidationHandler(ANSWERS_AT_ONCE, true));
     }
 
     /** Whoever only connects would keep others out once there are too many. */

@@ -80,7 +80,11 @@ final class Frontend implements AutoCloseable {
                         apart.isEmpty() ? web : new TreeMap<>(),
                         connections);
         clients.service(
-                services.grpc(), Services::unbundled, doorkeeper::guard, Frontend::notForPages);
+                services.grpc(),
+                Services::unbundled,
+                doorkeeper::guard,
+                Frontend::notForPages,
+                Frontend::arrived);
         Server server = start(clients, config.listenClientUrls());
         doorkeeper.watch(server.config().workerGroup());
         servers.add(server);
@@ -147,7 +151,7 @@ final class Frontend implements AutoCloseable {
         if (tls != null && urls.stream().anyMatch(Url::tls)) {
             Encryption.of(tls).on(builder);
         }
-        paths.forEach(builder::service);
+        paths.forEach((path, service) -> builder.service(path, arrived(service)));
         return builder;
     }
 
@@ -163,17 +167,12 @@ final class Frontend implements AutoCloseable {
 
     /**
      * Calls end by themselves and streams may be endless, so time and length of a whole request are
-     * not bounded; each message is, by the gRPC service. A call of one message gets here when all
-     * of it was gathered in memory, so that until then there is a bound.
+     * not bounded; each message is, by the gRPC service. A call of one message has {@link #arrived}
+     * when all of it was gathered in memory, so that until then there is a bound.
      */
     private static ServerBuilder bounds(ServerBuilder builder, Config config) {
         return builder.requestTimeoutMillis(0)
                 .maxRequestLength(GATHERED * config.receiveBytesMax())
-                .decorator((inside, call, request) -> {
-                    call.setMaxRequestLength(0);
-                    Cancellations.confine(call.log().partial().channel());
-                    return inside.serve(call, request);
-                })
                 .idleTimeoutMillis(0)
                 .pingInterval(config.pings())
                 .http2MaxStreamsPerConnection(config.streamsMax())
@@ -188,6 +187,15 @@ final class Frontend implements AutoCloseable {
                 .unloggedExceptionsReportInterval(Duration.ZERO)
                 .disableServerHeader()
                 .disableDateHeader();
+    }
+
+    /** Around each service: what is around all, Armeria looks for anew with every call. */
+    private static HttpService arrived(HttpService service) {
+        return service.decorate((inside, call, request) -> {
+            call.setMaxRequestLength(0);
+            Cancellations.confine(call.log().partial().channel());
+            return inside.serve(call, request);
+        });
     }
 
     /** As Armeria's own, but not in the way of a process that ends. */

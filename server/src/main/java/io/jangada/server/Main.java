@@ -33,14 +33,17 @@ public final class Main {
                     "io.netty.leakDetection.level",
                     "io.grpc.netty.shaded.io.netty.leakDetection.level");
 
+    private static final String EVENT_LOOPS = "com.linecorp.armeria.numCommonWorkers";
+
     private Main() {}
 
     /** Exits with 0, with 1 when what was asked for cannot be, or as the member says. */
     public static void main(String[] arguments) throws InterruptedException {
         // It costs every hundredth buffer two stack traces; whoever looks for a leak turns it on.
-        LEAK_DETECTION.stream()
-                .filter(name -> System.getProperty(name) == null)
-                .forEach(name -> System.setProperty(name, "disabled"));
+        LEAK_DETECTION.forEach(name -> System.getProperties().putIfAbsent(name, "disabled"));
+        // They never wait. Twice as many, as Armeria takes, are woken twice as often for a batch.
+        int cores = Runtime.getRuntime().availableProcessors();
+        System.getProperties().putIfAbsent(EVENT_LOOPS, Integer.toString(cores));
         // A client could otherwise ask for one handshake after the other at hardly any cost.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         boolean serves = arguments.length > 0 && arguments[0].equals("server");

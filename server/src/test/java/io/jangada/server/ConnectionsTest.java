@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.admission.Arrivals;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.Mapping;
@@ -13,14 +17,20 @@ import io.netty.util.Mapping;
 import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Connections of whoever only holds them. */
+/** What is done with each connection of a client. */
 final class ConnectionsTest {
     /** The beginning of a record of TLS, which goes on for 512 bytes. */
     private static final byte[] RECORD = {22, 3, 1, 2, 0, 1};
 
     private final EmbeddedChannel client =
-            new EmbeddedChannel(new EmbeddedChannel(), DefaultChannelId.newInstance(), true, false);
+            new EmbeddedChannel(
+                    new EmbeddedChannel(),
+                    DefaultChannelId.newInstance(),
+                    true,
+                    false,
+                    new FlushConsolidationHandler());
 
     private void waits(int seconds) {
         client.advanceTimeBy(seconds, TimeUnit.SECONDS);
@@ -58,6 +68,30 @@ final class ConnectionsTest {
         assertThat(client.isOpen()).isTrue();
         waits(1);
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void answersOfOneTurnLeaveInOneWrite() {
+        new Connections().opened(client.pipeline());
+        AtomicInteger writes = new AtomicInteger();
+        client.pipeline()
+                .addFirst(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext context) {
+                                writes.incrementAndGet();
+                                context.flush();
+                            }
+                        });
+        for (int i = 0; i < 3; i++) {
+            client.eventLoop()
+                    .execute(() -> {
+                        ChannelFuture _ = client.writeAndFlush("an answer");
+                    });
+        }
+        client.runPendingTasks();
+        assertThat(client.outboundMessages()).hasSize(3);
+        assertThat(writes).hasValue(1);
     }
 
     @Test

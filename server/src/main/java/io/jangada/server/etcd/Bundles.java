@@ -4,7 +4,6 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -21,7 +20,10 @@ import io.netty.util.AttributeKey;
 
 import java.io.InputStream;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * What many watchers of one stream are told at a time leaves in one piece. Armeria sends each
@@ -36,7 +38,7 @@ final class Bundles {
 
     private static final MethodDescriptor<WatchRequest, Bundle> WATCH =
             WatchGrpc.getWatchMethod().toBuilder(
-                            WatchGrpc.getWatchMethod().getRequestMarshaller(), new Empty())
+                            WatchGrpc.getWatchMethod().getRequestMarshaller(), new Unmarshalled())
                     .build();
 
     private static final String PATH = '/' + WATCH.getFullMethodName();
@@ -45,14 +47,7 @@ final class Bundles {
 
     /** The service of watchers, of which {@code watch} answers in bundles. */
     static ServerServiceDefinition of(ServerCalls.BidiStreamingMethod<WatchRequest, Bundle> watch) {
-        ServerCallHandler<WatchRequest, Bundle> handler = ServerCalls.asyncBidiStreamingCall(watch);
-        return service(
-                WATCH,
-                (call, headers) -> {
-                    Queue<Bundle> announced = ServiceRequestContext.current().attr(ANNOUNCED);
-                    return handler.startCall(
-                            announced == null ? call : new Announcing(call, announced), headers);
-                });
+        return service(WATCH, ServerCalls.asyncBidiStreamingCall(watch));
     }
 
     private static <A> ServerServiceDefinition service(
@@ -68,8 +63,31 @@ final class Bundles {
     }
 
     /** The same service, of which each answer comes by itself; others are left as they are. */
-    @SuppressWarnings("unchecked") // The method was found by its name.
     static ServerServiceDefinition apart(ServerServiceDefinition service) {
+        return sending(service, out -> bundle -> bundle.answers().forEach(out::sendMessage));
+    }
+
+    /**
+     * The same service with an empty message for each bundle, to be served within {@link #open}.
+     */
+    static ServerServiceDefinition announced(ServerServiceDefinition service) {
+        return sending(
+                service,
+                out -> {
+                    Queue<Bundle> announced =
+                            Objects.requireNonNull(ServiceRequestContext.current().attr(ANNOUNCED));
+                    return bundle -> {
+                        announced.add(bundle);
+                        // Of protobuf: for any other message Armeria takes a buffer of 8 KiB.
+                        out.sendMessage(WatchResponse.getDefaultInstance());
+                    };
+                });
+    }
+
+    @SuppressWarnings("unchecked") // The method was found by its name.
+    private static ServerServiceDefinition sending(
+            ServerServiceDefinition service,
+            Function<ServerCall<WatchRequest, WatchResponse>, Consumer<Bundle>> sender) {
         ServerMethodDefinition<?, ?> watch = service.getMethod(WATCH.getFullMethodName());
         if (watch == null) {
             return service;
@@ -78,7 +96,7 @@ final class Bundles {
                 (ServerCallHandler<WatchRequest, Bundle>) watch.getServerCallHandler();
         return service(
                 WatchGrpc.getWatchMethod(),
-                (call, headers) -> inner.startCall(new Apart(call), headers));
+                (call, headers) -> inner.startCall(new Bundled(call, sender.apply(call)), headers));
     }
 
     /** {@code inside} with bundles in the place of the messages that stand for them. */
@@ -102,31 +120,18 @@ final class Bundles {
         });
     }
 
-    private static final class Announcing extends SimpleForwardingServerCall<WatchRequest, Bundle> {
-        private final Queue<Bundle> announced;
-
-        Announcing(ServerCall<WatchRequest, Bundle> call, Queue<Bundle> announced) {
-            super(call);
-            this.announced = announced;
-        }
-
-        @Override
-        public void sendMessage(Bundle bundle) {
-            announced.add(bundle);
-            super.sendMessage(bundle);
-        }
-    }
-
-    private static final class Apart extends ServerCall<WatchRequest, Bundle> {
+    private static final class Bundled extends ServerCall<WatchRequest, Bundle> {
         private final ServerCall<WatchRequest, WatchResponse> out;
+        private final Consumer<Bundle> sender;
 
-        Apart(ServerCall<WatchRequest, WatchResponse> out) {
+        Bundled(ServerCall<WatchRequest, WatchResponse> out, Consumer<Bundle> sender) {
             this.out = out;
+            this.sender = sender;
         }
 
         @Override
         public void sendMessage(Bundle bundle) {
-            bundle.answers().forEach(out::sendMessage);
+            sender.accept(bundle);
         }
 
         @Override
@@ -160,10 +165,10 @@ final class Bundles {
         }
     }
 
-    private static final class Empty implements MethodDescriptor.Marshaller<Bundle> {
+    private static final class Unmarshalled implements MethodDescriptor.Marshaller<Bundle> {
         @Override
         public InputStream stream(Bundle bundle) {
-            return InputStream.nullInputStream();
+            throw new UnsupportedOperationException("a bundle is announced or taken apart");
         }
 
         @Override

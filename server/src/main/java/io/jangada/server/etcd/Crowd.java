@@ -12,8 +12,8 @@ final class Crowd {
     private static final long REST_PER_ANSWER = 12_000;
     private static final long REST_MAX = 25_000_000;
 
-    private static final long LINGER_PER_ANSWER = 48_000;
-    private static final long LINGER_MAX = 16_000_000;
+    private static final long LINGER_PER_ANSWER = 64_000;
+    private static final long LINGER_MAX = 20_000_000;
 
     /** So long after many were told last, they count no more. */
     private static final long MEMORY = 100_000_000;

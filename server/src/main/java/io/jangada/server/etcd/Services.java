@@ -153,7 +153,7 @@ public final class Services {
     /** As gRPC; {@link #unbundled} belongs around it. */
     public GrpcService grpc() {
         GrpcServiceBuilder builder = GrpcService.builder();
-        definitions.forEach(builder::addService);
+        definitions.stream().map(Bundles::announced).forEach(builder::addService);
         return builder.supportedSerializationFormats(GrpcSerializationFormats.PROTO)
                 .maxRequestMessageLength(receiveBytesMax)
                 // Every call ends by itself; a timer for each would cost more than it saves.

@@ -19,14 +19,14 @@ final class CrowdTest {
     @Test
     void howeverManyHearTheWaitsAreBounded() {
         assertThat(crowd.told(1_000_000, 0)).isEqualTo(25 * MILLISECOND);
-        assertThat(crowd.linger(0)).isEqualTo(16 * MILLISECOND);
+        assertThat(crowd.linger(0)).isEqualTo(20 * MILLISECOND);
     }
 
     @Test
     void writesWaitOnlyWhileManyAreTold() {
         crowd.told(250, 0);
         crowd.told(1, MILLISECOND);
-        assertThat(crowd.linger(99 * MILLISECOND)).isEqualTo(12 * MILLISECOND);
+        assertThat(crowd.linger(99 * MILLISECOND)).isEqualTo(16 * MILLISECOND);
         assertThat(crowd.linger(100 * MILLISECOND)).isZero();
     }
 }
