@@ -13,6 +13,11 @@ import java.util.stream.Collectors;
 final class ClusterBench {
     /** One line of the table: what the load does. */
     record Row(Kind kind, int clients, boolean leaderOnly) {
+        /** Whether it does what puts and gets leave cold. */
+        boolean warmsUpItself() {
+            return kind == Kind.RENEW || kind == Kind.WATCH;
+        }
+
         String label() {
             return "%s, %d client%s on %s"
                     .formatted(
@@ -25,6 +30,8 @@ final class ClusterBench {
 
     /** A row with what both products did in each of its pairs. */
     record Result(Row row, List<Measured> ours, List<Measured> theirs) {}
+
+    private static final double ETCD_WARM_UP_MAX = 30;
 
     private static final List<Row> ROWS =
             List.of(
@@ -66,6 +73,10 @@ final class ClusterBench {
     private final double warmUpSeconds;
 
     ClusterBench(double seconds, double warmUpSeconds) {
+        if (!(seconds > 0)) {
+            throw new IllegalArgumentException(
+                    "--seconds has to be more than 0, and is " + seconds);
+        }
         this.seconds = seconds;
         this.warmUpSeconds = warmUpSeconds;
     }
@@ -76,41 +87,72 @@ final class ClusterBench {
                 Cluster theirs = Cluster.start(Cluster.Product.ETCD, directory)) {
             Load a = new Load(ours);
             Load b = new Load(theirs);
-            warmUp(a, ours);
-            warmUp(b, theirs);
+            boolean keys = !rows.stream().allMatch(Row::warmsUpItself);
+            if (keys) {
+                warmUp(a, Cluster.Product.JANGADA);
+                warmUp(b, Cluster.Product.ETCD);
+            }
             List<Result> results = new ArrayList<>();
             for (Row row : rows) {
                 results.add(measure(row, a, b));
             }
-            Say.progress("reading back");
-            Say.progress(
-                    a.verify() + " keys of jangada and " + b.verify() + " of etcd are all there");
+            if (keys) {
+                Say.progress("reading back");
+                Say.progress(
+                        a.verify()
+                                + " keys of jangada and "
+                                + b.verify()
+                                + " of etcd are all there");
+            }
             return results;
         }
     }
 
-    private void warmUp(Load load, Cluster cluster) throws InterruptedException {
-        Say.progress("warming " + cluster.product.label + " up");
-        load.run(Kind.PUT, 100, false, warmUpSeconds * 2 / 3);
-        load.run(Kind.GET, 100, false, warmUpSeconds / 3);
+    /** Seconds. A JVM compiles under load, on a slow machine for minutes; etcd comes compiled. */
+    double warmUpOf(Cluster.Product product) {
+        return product == Cluster.Product.ETCD
+                ? Math.min(warmUpSeconds, ETCD_WARM_UP_MAX)
+                : warmUpSeconds;
+    }
+
+    private void warmUp(Load load, Cluster.Product product) throws InterruptedException {
+        Say.progress("warming " + product.label + " up");
+        load.run(Kind.PUT, 100, false, warmUpOf(product) * 2 / 3);
+        load.run(Kind.GET, 100, false, warmUpOf(product) / 3);
         load.compact();
+    }
+
+    /** In runs as those that are measured: how they begin and end is compiled, too. */
+    private void warmUp(Row row, Load load, Cluster.Product product) throws InterruptedException {
+        for (double left = warmUpOf(product); left > 0; left -= seconds) {
+            Measured run = once(row, load);
+            Say.progress(
+                    "warming %s up, %.0f s more: p99 %d us, %.2f us of CPU each"
+                            .formatted(
+                                    product.label,
+                                    Math.max(0, left - seconds),
+                                    run.p99Micros(),
+                                    run.cpuMicrosEach()));
+        }
+    }
+
+    private Measured once(Row row, Load load) throws InterruptedException {
+        Measured measured = load.run(row.kind(), row.clients(), row.leaderOnly(), seconds);
+        if (row.kind() == Kind.PUT || row.kind() == Kind.WATCH) {
+            load.compact();
+        }
+        return measured;
     }
 
     private Result measure(Row row, Load a, Load b) throws InterruptedException {
         Result result = new Result(row, new ArrayList<>(), new ArrayList<>());
         Say.progress(row.label());
-        if (row.kind() == Kind.RENEW || row.kind() == Kind.WATCH) {
-            // It was not done when both were warmed up.
-            for (Load load : List.of(a, b)) {
-                Measured _ = load.run(row.kind(), row.clients(), row.leaderOnly(), warmUpSeconds);
-            }
+        if (row.warmsUpItself()) {
+            warmUp(row, a, Cluster.Product.JANGADA);
+            warmUp(row, b, Cluster.Product.ETCD);
         }
         for (Load load : List.of(a, b, b, a)) {
-            Measured measured = load.run(row.kind(), row.clients(), row.leaderOnly(), seconds);
-            (load == a ? result.ours() : result.theirs()).add(measured);
-            if (row.kind() == Kind.PUT || row.kind() == Kind.WATCH) {
-                load.compact();
-            }
+            (load == a ? result.ours() : result.theirs()).add(once(row, load));
         }
         return result;
     }

@@ -51,7 +51,8 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--warmup",
             defaultValue = "30",
-            description = "seconds of load before the first (${DEFAULT-VALUE})")
+            description =
+                    "seconds of load before the first (${DEFAULT-VALUE}); for etcd 30 at most")
     double warmUp;
 
     @Option(names = "--row", split = ",", description = "only rows whose name has all these words")
@@ -76,8 +77,9 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<ClusterBench.Row> rows = ClusterBench.rows(words);
+        ClusterBench bench = new ClusterBench(seconds, warmUp);
         Path run = folder.create();
-        List<ClusterBench.Result> results = new ClusterBench(seconds, warmUp).run(run, rows);
+        List<ClusterBench.Result> results = bench.run(run, rows);
         System.out.print(Report.table(results));
         if (json != null) {
             Files.writeString(json, Report.json(results, seconds) + "\n");

@@ -20,6 +20,18 @@ final class ClusterBenchTest {
     }
 
     @Test
+    void onlyWhatCompilesIsWarmedUpForMinutes() {
+        assertThat(new ClusterBench(1, 400).warmUpOf(Cluster.Product.JANGADA)).isEqualTo(400);
+        assertThat(new ClusterBench(1, 400).warmUpOf(Cluster.Product.ETCD)).isEqualTo(30);
+        assertThat(new ClusterBench(1, 3).warmUpOf(Cluster.Product.ETCD)).isEqualTo(3);
+    }
+
+    @Test
+    void runsOfNoTimeAreRefused() {
+        assertThatThrownBy(() -> new ClusterBench(0, 1)).hasMessageContaining("--seconds");
+    }
+
+    @Test
     void aRowThatThereIsNotIsRefusedWithThoseThatThereAre() {
         assertThatThrownBy(() -> ClusterBench.rows(List.of("watch", "7")))
                 .hasMessageContainingAll("watch,7", "put, 100 clients on the leader");
