@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.sim.Main;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
  * Each mutant is noticed by the quickest seed known, or else by one of a few hundred others, and
  * the code as it is survives the same seeds.
  */
+@Tag("long")
 final class KnownMutantsTest {
     private static final String SEEDS = "200";
     private static final String MINUTES = "3";

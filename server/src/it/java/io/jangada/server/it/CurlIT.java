@@ -9,6 +9,7 @@ import io.jangada.server.Ports;
 import io.jangada.server.it.Program.Run;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The program curl gets from our members what it gets from a real etcd: JSON over plain HTTP. */
+@Tag("long")
 final class CurlIT {
     /** Path and body; the keys are foo and fop. Revisions count from a store without keys. */
     private static final String[][] CALLS = {

@@ -7,6 +7,7 @@ import io.jangada.server.Ports;
 import io.jangada.server.it.Program.Run;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  * The cluster and its members get the ids that the real etcd gives with the same flags. Both run
  * one after the other on the same ports, since ids follow from addresses.
  */
+@Tag("long")
 final class EtcdIdsIT {
     private static final Pattern CLUSTER_ID = Pattern.compile("\"cluster_id\":([0-9]+)");
     private static final Pattern MEMBER = Pattern.compile("\"ID\":([0-9]+),\"name\":\"(\\w+)\"");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.server.it.Program.Run;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -12,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What operators do to our members with Debian's etcdctl: who may do what, who belongs to them. */
+@Tag("long")
 final class EtcdctlOperatorIT {
     private static final int QUOTA = 200_000;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.Client;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An acknowledgement means that a majority has forced the write to its disk. */
+@Tag("long")
 final class ForceCountIT {
     private static final int PUTS = 100;
 

@@ -2,12 +2,14 @@ package io.jangada.server.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 
 /** A leader that is asked to stop under load hands leadership over first. */
+@Tag("long")
 final class GracefulStopIT {
     private static final Duration ELECTION = Duration.ofSeconds(1);
 

@@ -16,6 +16,7 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.client.CallException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Clients that ask for much and read nothing cost a member an eighth of its heap at most. */
+@Tag("long")
 final class SlowReadersIT {
     private static final int VALUE = 1 << 20;
 

@@ -10,12 +10,14 @@ import io.jangada.client.Range;
 import io.jangada.client.Users;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.List;
 
 /** What one member is told about users counts at all of them, and none tells their secrets. */
+@Tag("long")
 final class UsersIT {
     private static final String ROOTS = "the-word-of-root";
     private static final String ANNS = "the-word-of-ann";

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.storage.Row;
 import io.jangada.sim.storage.Tally;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** Each row of scripted scenes on its first seeds; the scoreboard has all of them. */
+@Tag("long")
 final class NemesisTest {
     private static Tally tally(Row row) {
         Tally tally = row.run();

@@ -14,6 +14,7 @@ import io.jangada.sim.mutants.Workshop;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What is printed of a failure runs in the tests of module raft, and fails there too. */
+@Tag("long")
 final class ScenarioTest {
     private static final Path ROOT = Path.of("..");
     private static final int FEW_DOZEN = 40;
