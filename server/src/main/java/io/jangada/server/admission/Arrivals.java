@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Arrivals extends ChannelInboundHandlerAdapter {
     /** So many are being set up at a time, at most. */
-    static final int AT_ONCE = 2 * Runtime.getRuntime().availableProcessors();
+    static final int AT_ONCE = 4 * Runtime.getRuntime().availableProcessors();
 
     /** What a loop does this much later it does in another turn, behind the first bytes. */
     static final long SETTLING_MILLIS = 2;
