@@ -12,6 +12,7 @@ import io.jangada.client.Etcd.Run;
 
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.Map;
  * Our command line beside the real etcdctl, both at a real etcd: what they print and how they end
  * is the same, but for {@link Differences}.
  */
+@Tag("long")
 final class EtcdctlTest {
 
     private static final Map<String, String> PATIENT = Map.of("ETCDCTL_COMMAND_TIMEOUT", "60s");

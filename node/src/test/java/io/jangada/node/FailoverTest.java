@@ -6,12 +6,14 @@ import io.jangada.node.World.Running;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
 import java.util.Random;
 
 /** How long nobody leads after a leader has died with writes under way. */
+@Tag("long")
 class FailoverTest {
     private static final int SEEDS = 100;
     private static final long ELECTION = 1_000 * World.MILLISECOND;

@@ -8,6 +8,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** {@code verify} and {@code repair}, on the data of members that ran in this JVM. */
+@Tag("long")
 final class DataToolsTest {
     private static final String AGAIN = "--initial-cluster-state=existing";
 

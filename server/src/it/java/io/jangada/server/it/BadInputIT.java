@@ -9,6 +9,7 @@ import io.jangada.client.KeyValue;
 import io.jangada.server.it.Program.Run;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 
 /** What is wrong is said in one line, and harms nobody. */
+@Tag("long")
 final class BadInputIT {
     private static final int REFUSED = 1;
 
