@@ -182,7 +182,9 @@ final class Driver<R> implements Part {
             offering.probe();
         }
         offering.collect();
-        boolean proposed = gathering.isDue(now, offering.waiting()) && propose(now);
+        boolean due = gathering.isDue(now, offering.waiting(), offering.youngest(now));
+        boolean proposed = due && propose(now);
+        proposals.expect(gathering.room(now));
         boolean read = asking.turn(now, ticked, this::ask);
         if (ticked) {
             lastTick = now;

@@ -13,6 +13,9 @@ import java.util.List;
  * <p>Whoever proposes only when the last command is applied would be slowed down for nothing. Such
  * commands come soon behind a batch, and then no more: so a wait is in vain unless something joins
  * in its second half, and after a few of those nobody waits for a while.
+ *
+ * <p>The driver comes by itself when a wait is over, so what is proposed meanwhile does not wake
+ * it.
  */
 final class Gathering {
     /** Commands, and bytes of forwarded ones, that are a batch at once. */
@@ -37,6 +40,11 @@ final class Gathering {
     /** How many commands were told to wait. */
     private int waiting;
 
+    /** Whether the last look was within a wait, at whose end there has to be another. */
+    private boolean open;
+
+    private boolean forwardedSinceLook;
+    private boolean waited;
     private boolean joinedLate;
     private int inVain;
     private long inVainAt;
@@ -47,16 +55,26 @@ final class Gathering {
             return false;
         }
         forwards.add(received);
+        forwardedSinceLook = true;
         // An empty one takes room, too.
         forwarded += Math.max(1, forward.sizes().count());
         forwardedBytes += forward.sizes().total();
         return true;
     }
 
-    /** Whether it is time for a batch of what is kept and so many of this member's {@code own}. */
-    boolean isDue(long now, int own) {
+    /**
+     * Whether it is time for a batch of what is kept and so many of this member's {@code own}.
+     *
+     * @param youngest when the last of its own was proposed, which may be well before this look
+     */
+    boolean isDue(long now, int own, long youngest) {
         int count = own + forwarded;
-        joinedLate |= waiting > 0 && count > waiting && left(now) < interval / 2;
+        if (count > waiting) {
+            long left = left(forwardedSinceLook ? now : youngest);
+            waited |= left > 0;
+            joinedLate |= (waiting > 0 || own > 1) && left < interval / 2;
+        }
+        forwardedSinceLook = false;
         if (count > 0 && (left(now) <= 0 || count >= ENOUGH || forwardedBytes >= ENOUGH_BYTES)) {
             return true;
         }
@@ -70,7 +88,7 @@ final class Gathering {
      * @return what was kept, in the order in which it came
      */
     List<Inbox.Received> release(long now, long linger) {
-        if (waiting > 0) {
+        if (waited) {
             inVain = joinedLate ? 0 : inVain + 1;
             inVainAt = now;
         } else if (now - inVainAt >= PAUSE) {
@@ -79,6 +97,7 @@ final class Gathering {
         since = now;
         interval = inVain < IN_VAIN_MAX ? linger : 0;
         waiting = 0;
+        waited = false;
         joinedLate = false;
         List<Inbox.Received> kept = List.copyOf(forwards);
         forwards.clear();
@@ -87,9 +106,15 @@ final class Gathering {
         return kept;
     }
 
-    /** Nanoseconds until what waits is due; {@link Long#MAX_VALUE} where nothing does. */
+    /** At the end of a look: so many more commands would only wait until {@link #untilDue}. */
+    int room(long now) {
+        open = left(now) > 0;
+        return open ? ENOUGH - 1 - waiting : 0;
+    }
+
+    /** Nanoseconds until the wait is over; {@link Long#MAX_VALUE} where there is none. */
     long untilDue(long now) {
-        return waiting == 0 ? Long.MAX_VALUE : left(now);
+        return open ? left(now) : Long.MAX_VALUE;
     }
 
     private long left(long now) {

@@ -172,10 +172,10 @@ public final class Member<R> {
         if (refused == null) {
             refused = proposals.offer(pending);
         }
-        if (refused == null) {
-            wakes.driver().run();
-        } else {
+        if (refused != null) {
             pending.future.complete(new Outcome.Refused<>(refused));
+        } else if (proposals.isUnexpected()) {
+            wakes.driver().run();
         }
         return pending.future;
     }

@@ -73,6 +73,11 @@ final class Offering<R> {
         return waiting.size();
     }
 
+    /** When the last of those was proposed; {@code now} where there is none. */
+    long youngest(long now) {
+        return waiting.isEmpty() ? now : waiting.getLast().deadline - config.requestTimeout();
+    }
+
     /** From now on waits what was proposed since, and what is to be handed over again. */
     void collect() {
         if (again > 0 || proposals.isAnyOvertaken()) {

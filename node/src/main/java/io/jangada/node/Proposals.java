@@ -46,6 +46,10 @@ final class Proposals<R> {
     private final long bytesMax;
     private final ArrayDeque<Pending<R>> byAge = new ArrayDeque<>();
     private ArrayList<Pending<R>> fresh = new ArrayList<>();
+
+    /** The driver comes for so many fresh ones without being woken. */
+    private int expected;
+
     private long lastSequence;
 
     /** The highest sequence that was applied; and below which no proposal is pending. */
@@ -122,8 +126,19 @@ final class Proposals<R> {
         }
     }
 
+    /** Until the driver next takes what is fresh, so many need not wake it: it comes in time. */
+    synchronized void expect(int fresh) {
+        expected = fresh;
+    }
+
+    /** Whether there is more than the driver comes for by itself. */
+    synchronized boolean isUnexpected() {
+        return fresh.size() > expected;
+    }
+
     /** What was offered since the last call, in the order of its sequences. */
     synchronized List<Pending<R>> takeFresh() {
+        expected = 0;
         if (fresh.isEmpty()) {
             return List.of();
         }
@@ -174,6 +189,7 @@ final class Proposals<R> {
         all.sort(Comparator.comparingLong(pending -> pending.sequence));
         handOverAgain(all, again);
         overtaken = false;
+        expected = 0;
         fresh.clear();
         all.removeIf(pending -> pending.handedOver);
         return new Unsent<>(all, unknown);

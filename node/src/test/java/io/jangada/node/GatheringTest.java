@@ -28,6 +28,7 @@ final class GatheringTest {
     private void linger(long nanos) {
         world.inOrder = true;
         world.all().forEach(each -> each.counter.linger = nanos);
+        world.all().forEach(each -> each.driver.asAThread = true);
         world.until(leader.add(0)::isDone);
         world.run(100 * MILLISECOND);
         leader.counter.runs = 0;
@@ -121,6 +122,28 @@ final class GatheringTest {
         world.run(MILLISECOND);
         assertThat(leader.member.driver().patience(10 * LINGER))
                 .isEqualTo(LINGER - 2 * MILLISECOND);
+    }
+
+    @Test
+    void whatIsProposedWithinAWaitWakesNobodyAndLeavesAtItsEnd() {
+        long before = begin();
+        world.run(WAY);
+        leader.driver.wakes = 0;
+        for (int i = 0; i < 10; i++) {
+            var _ = leader.add(1);
+        }
+        assertThat(leader.driver.wakes).isZero();
+        world.run(LINGER - WAY - MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before + 10);
+    }
+
+    @Test
+    void afterAWaitForWhichNothingCameTheNextLeavesAtOnce() {
+        long before = begin();
+        world.run(LINGER);
+        var _ = leader.add(1);
+        world.run(0);
+        assertThat(lastIndex()).isEqualTo(before + 1);
     }
 
     @Test

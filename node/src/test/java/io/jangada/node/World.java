@@ -37,6 +37,7 @@ final class World {
         final ServerId id;
         final HeapDisk disk;
         final Counter counter = new Counter();
+        final Sleeper driver = new Sleeper();
         final Member<Long> member;
         final List<String> fatal = new ArrayList<>();
 
@@ -78,13 +79,13 @@ final class World {
                             clock,
                             new Dice(),
                             new Noting(fatal, removed),
-                            Member.Wakes.NONE,
+                            new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
                             Member.Instruments.NONE);
         }
 
         boolean turn() {
             boolean worked = disk.turn();
-            worked |= member.driver().turn();
+            worked |= driver.turn(member.driver(), now);
             for (Lane lane : Lane.values()) {
                 boolean stalled =
                         (lane == Lane.APPEND && !writing)
