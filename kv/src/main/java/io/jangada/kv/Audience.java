@@ -20,11 +20,22 @@ final class Audience {
     /** Those that watch the same span, and what they have not been told yet. */
     static final class Group {
         final Span span;
-        final Set<Watcher> watchers = new LinkedHashSet<>();
         final List<Event> events = new ArrayList<>();
+        private final Set<Watcher> watchers = new LinkedHashSet<>();
+
+        /** They are told far more often than one comes or goes; null since one did. */
+        private @Nullable List<Watcher> listed;
 
         Group(Span span) {
             this.span = span;
+        }
+
+        /** As they are now, whoever is removed meanwhile. */
+        List<Watcher> watchers() {
+            if (listed == null) {
+                listed = List.copyOf(watchers);
+            }
+            return listed;
         }
     }
 
@@ -43,6 +54,7 @@ final class Audience {
             count(group, 1);
         }
         size += group.watchers.add(watcher) ? 1 : 0;
+        group.listed = null;
     }
 
     void remove(Watcher watcher) {
@@ -51,6 +63,7 @@ final class Audience {
             return;
         }
         size--;
+        group.listed = null;
         if (group.watchers.isEmpty()) {
             groups.remove(watcher.span);
             count(group, -1);

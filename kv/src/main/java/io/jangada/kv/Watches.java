@@ -247,7 +247,7 @@ public final class Watches {
     private void tell(Audience.Group group, long revision) {
         List<Event> events = List.copyOf(group.events);
         group.events.clear();
-        for (Watcher watcher : List.copyOf(group.watchers)) {
+        for (Watcher watcher : group.watchers()) {
             List<Event> wanted = from(watcher.next, events);
             if (!wanted.isEmpty() && !watcher.listener.events(wanted, revision)) {
                 watcher.next = Math.max(watcher.next, told + 1);
