@@ -22,6 +22,7 @@ final class CheckTest {
                     "awk",
                     "dirname",
                     "bash",
+                    "cat",
                     "cp",
                     "find",
                     "git",
@@ -136,6 +137,28 @@ final class CheckTest {
             sandbox.command("mvn", "[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");
             assertFails(sandbox.run("check", "--only", "slow"), "crashed", "FAILED: slow");
         }
+    }
+
+    @Test
+    void seedsAreTriedBesideSlowTestsAndMayFail() throws Exception {
+        Sandbox.script(
+                sandbox.tree().resolve("jangada"),
+                """
+                [[ $1 != java-home ]] || { echo jdk; exit; }
+                touch target/seeding
+                echo "tried $*"
+                [[ $* != *heirs* ]]
+                """);
+        sandbox.command(
+                "mvn",
+                """
+                [[ $* == *=slow* ]] || exit 0
+                for _ in {1..200}; do [[ -e target/seeding ]] && exit; sleep 0.05; done
+                exit 1
+                """);
+        Run run = sandbox.run("check", "--only", "slow", "--only", "seeds");
+        assertFails(run, "== slow: ok", "tried sim --family heirs", "FAILED: seeds");
+        assertThat(run.out()).containsOnlyOnce("tried sim --seeds 10000");
     }
 
     @Test
