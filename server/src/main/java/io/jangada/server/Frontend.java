@@ -12,6 +12,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerPort;
 
 import io.jangada.server.admission.Doorkeeper;
+import io.jangada.server.direct.Shortcut;
 import io.jangada.server.etcd.Services;
 import io.jangada.tls.Tls;
 import io.netty.channel.ChannelOption;
@@ -83,6 +84,7 @@ final class Frontend implements AutoCloseable {
                 services.grpc(),
                 Services::unbundled,
                 doorkeeper::guard,
+                new Shortcut(services.keys(), doorkeeper)::around,
                 Frontend::notForPages,
                 Frontend::arrived);
         Server server = start(clients, config.listenClientUrls());

@@ -2,7 +2,10 @@ package io.jangada.server;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.Compare;
@@ -12,6 +15,10 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.WatchCreateRequest;
+import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.api.etcdserverpb.WatchRequest;
+import io.jangada.api.etcdserverpb.WatchResponse;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 public final class Training {
     private static final int MEMBERS = 3;
     private static final int CLIENTS = 6;
+    private static final int WATCHERS = 3;
+    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final int KEYS = 500;
     private static final int IMAGE_ENTRIES = 100;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
@@ -119,6 +128,7 @@ public final class Training {
     /** What members are asked most, until {@code end}, and until there are images. */
     private static void work(Member member, long end) {
         ManagedChannel channel = channel(member);
+        watch(channel);
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
         for (int i = 0; i < IMAGE_ENTRIES || System.nanoTime() < end; i++) {
             ByteString key = ByteString.copyFromUtf8("key-%03d".formatted(i % KEYS));
@@ -132,6 +142,19 @@ public final class Training {
             }
         }
         channel.shutdownNow();
+    }
+
+    /** Of all keys, until the channel is shut down. */
+    private static void watch(ManagedChannel channel) {
+        ClientCall<WatchRequest, WatchResponse> stream =
+                channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        stream.start(new ClientCall.Listener<>() {}, new Metadata());
+        stream.request(Integer.MAX_VALUE);
+        WatchCreateRequest.Builder all =
+                WatchCreateRequest.newBuilder().setKey(ALL).setRangeEnd(ALL);
+        for (int i = 0; i < WATCHERS; i++) {
+            stream.sendMessage(WatchRequest.newBuilder().setCreateRequest(all).build());
+        }
     }
 
     private static TxnRequest replace(ByteString key, PutRequest put) {

@@ -102,13 +102,23 @@ public final class Doorkeeper implements AutoCloseable {
             return HttpResponse.of(refusal);
         }
         HttpResponse response = inside.serve(call, request);
-        long bytes = Math.max(SMALL_BYTES, requestBytes(log));
-        count(1, bytes);
+        Runnable leave = count(requestBytes(log));
         // Not longer: who reads its answer slowly must not stand in the way of others.
         CompletableFuture<?> _ =
-                log.whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
-                        .thenRun(() -> count(-1, -bytes));
+                log.whenAvailable(RequestLogProperty.RESPONSE_HEADERS).thenRun(leave);
         return response;
+    }
+
+    /**
+     * Lets a call in that does not come by {@link #guard}, where there is room.
+     *
+     * @return what is to be run once, when it has its answer; null if it has to ask at that door
+     */
+    public @Nullable Runnable enter(String method, int requestBytes) {
+        if (!ANY.contains(method)) {
+            return () -> {};
+        }
+        return isUnwelcome(method) ? null : count(requestBytes);
     }
 
     /** 0 if it is not read yet. The log has its length only when the loop's turn is over. */
@@ -121,22 +131,31 @@ public final class Doorkeeper implements AutoCloseable {
                 : 0;
     }
 
-    private void count(int calls, long bytes) {
-        underWay.addAndGet(calls);
+    /** One more call is under way, until what is returned is run. */
+    private Runnable count(int requestBytes) {
+        long bytes = Math.max(SMALL_BYTES, requestBytes);
+        underWay.incrementAndGet();
         bytesUnderWay.addAndGet(bytes);
+        return () -> {
+            underWay.decrementAndGet();
+            bytesUnderWay.addAndGet(-bytes);
+        };
     }
 
     /** Whether a call of {@code method} is sent away now, which is counted. */
     private boolean refuses(String method) {
-        boolean full = underWay.get() >= now && bytesUnderWay.get() >= SMALL_CALLS * SMALL_BYTES;
-        boolean away =
-                full
-                        ? ANY.contains(method)
-                        : WRITES.contains(method) && writesRefused.getAsBoolean();
+        boolean away = isUnwelcome(method);
         if (away) {
             refused.increment();
         }
         return away;
+    }
+
+    private boolean isUnwelcome(String method) {
+        boolean full = underWay.get() >= now && bytesUnderWay.get() >= SMALL_CALLS * SMALL_BYTES;
+        return full
+                ? ANY.contains(method)
+                : WRITES.contains(method) && writesRefused.getAsBoolean();
     }
 
     int underWay() {

@@ -1,8 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -33,16 +30,16 @@ final class AnswersUnderWay {
      * Counts an answer of {@code size} bytes until {@code call} has ended, a very large one as half
      * of all. False where there is no room for it; where no other is under way there always is.
      */
-    boolean take(ServiceRequestContext call, int size) {
+    boolean take(Call call, int size) {
         return count(call, size, max);
     }
 
     /** The same for what was done already: it has to be told. */
-    void add(ServiceRequestContext call, int size) {
+    void add(Call call, int size) {
         count(call, size, Long.MAX_VALUE);
     }
 
-    private boolean count(ServiceRequestContext call, int size, long most) {
+    private boolean count(Call call, int size, long most) {
         if (size < SMALL) {
             return true;
         }
@@ -53,7 +50,7 @@ final class AnswersUnderWay {
             bytes.addAndGet(-counted);
             return false;
         }
-        CompletableFuture<?> _ = call.log().whenComplete().thenRun(() -> bytes.addAndGet(-counted));
+        call.whenOver(() -> bytes.addAndGet(-counted));
         return true;
     }
 

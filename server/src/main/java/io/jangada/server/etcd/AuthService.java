@@ -2,7 +2,6 @@ package io.jangada.server.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.authpb.Permission;
@@ -74,10 +73,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private <T extends MessageLite> void change(
             AuthCommand command, StreamObserver<T> out, Function<ResponseHeader, T> answer) {
         calls.change(
-                ServiceRequestContext.current(),
-                command,
-                out,
-                done -> answer.apply(calls.header(done.revision())));
+                Call.current(), command, out, done -> answer.apply(calls.header(done.revision())));
     }
 
     @Override
@@ -114,7 +110,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             StreamObserver<T> out,
             BiFunction<Caller, AuthStore.State, @Nullable Refusal> check,
             BiFunction<ResponseHeader, AuthStore.State, T> answer) {
-        Caller caller = Authentication.caller(ServiceRequestContext.current());
+        Caller caller = Authentication.caller(Call.current());
         calls.look(
                 out,
                 () -> {
@@ -133,7 +129,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     /** The same for root alone: others are refused before it costs anything. */
     private void hashingForRoot(StreamObserver<?> out, Runnable work) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         Refusal refusal = auth.get().checkRoot(Authentication.caller(call));
         if (refusal != null) {
             out.onError(Words.of(refusal).exception());

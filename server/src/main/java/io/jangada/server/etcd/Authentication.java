@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -10,7 +8,6 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.gateway.Gateway;
 import io.jangada.tls.Names;
-import io.netty.util.AttributeKey;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +24,6 @@ import javax.net.ssl.SSLSession;
  * in the certificate of the connection.
  */
 final class Authentication implements ServerInterceptor {
-    private static final AttributeKey<Session> SESSION =
-            AttributeKey.valueOf(Authentication.class, "SESSION");
-
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -54,7 +48,7 @@ final class Authentication implements ServerInterceptor {
 
     /** A token may end while a stream goes on, so it is asked for again each time. */
     @FunctionalInterface
-    private interface Session {
+    interface Session {
         @Nullable Caller caller();
     }
 
@@ -75,13 +69,13 @@ final class Authentication implements ServerInterceptor {
     }
 
     /** Who calls; nobody, where no token came along; null, where it is nobody's, or no more. */
-    static @Nullable Caller claimed(ServiceRequestContext call) {
-        Session session = call.attr(SESSION);
+    static @Nullable Caller claimed(Call call) {
+        Session session = call.session;
         return session == null ? Caller.NOBODY : session.caller();
     }
 
     /** The same, and nobody where the token is nobody's. */
-    static Caller caller(ServiceRequestContext call) {
+    static Caller caller(Call call) {
         Caller claimed = claimed(call);
         return claimed == null ? Caller.NOBODY : claimed;
     }
@@ -90,20 +84,19 @@ final class Authentication implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String token = token(metadata);
-        ServiceRequestContext context = ServiceRequestContext.current();
+        Call context = Call.current();
         if (token == null && certificates && !metadata.containsKey(Gateway.MARK)) {
             String name = name(context.sslSession());
             if (!name.isEmpty()) {
-                context.setAttr(SESSION, () -> new Caller(name, auth.get().revision()));
+                context.session = () -> new Caller(name, auth.get().revision());
             }
         }
         if (token != null) {
-            context.setAttr(SESSION, () -> tokens.caller(token));
+            context.session = () -> tokens.caller(token);
             if (auth.get().isEnabled() && tokens.caller(token) == null && tokens.mayCome(token)) {
                 HeldCall<Q> held = new HeldCall<>();
-                upToDate.accept(() ->
-                        context.eventLoop()
-                                .execute(() -> held.goOn(begin(call, metadata, next, token))));
+                Runnable goOn = () -> held.goOn(begin(call, metadata, next, token));
+                upToDate.accept(() -> context.eventLoop().execute(() -> context.within(goOn)));
                 return held;
             }
             return begin(call, metadata, next, token);

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
@@ -58,7 +57,7 @@ final class Backups {
             out.onError(Words.TOO_MANY_REQUESTS.exception());
             return;
         }
-        Sending sending = new Sending(ServiceRequestContext.current(), out);
+        Sending sending = new Sending(Call.current(), out);
         out.setOnCancelHandler(sending::wake);
         out.setOnReadyHandler(sending::wake);
         images.accept(sending::taken);
@@ -70,7 +69,7 @@ final class Backups {
      * what the atomic is for.
      */
     private final class Sending {
-        private final ServiceRequestContext call;
+        private final Call call;
         private final ServerCallStreamObserver<SnapshotResponse> out;
         private final AtomicInteger wakes = new AtomicInteger();
         private final ScheduledFuture<?> watch;
@@ -87,7 +86,7 @@ final class Backups {
         private long seen = -1; // not at all
         private volatile boolean stuck;
 
-        Sending(ServiceRequestContext call, ServerCallStreamObserver<SnapshotResponse> out) {
+        Sending(Call call, ServerCallStreamObserver<SnapshotResponse> out) {
             this.call = call;
             this.out = out;
             long pause = bounds.patience.toMillis();
@@ -112,7 +111,7 @@ final class Backups {
 
         void wake() {
             if (wakes.getAndIncrement() == 0) {
-                call.blockingTaskExecutor().execute(this::work);
+                call.scans().execute(this::work);
             }
         }
 

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.MessageLite;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -74,7 +73,7 @@ final class Calls {
     /** Has every member apply {@code command}, and answers what came of it here. */
     <T extends MessageLite> void propose(
             Command command, StreamObserver<T> out, Function<Result.Answer, T> answer) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         step(
                 call,
                 command,
@@ -91,11 +90,7 @@ final class Calls {
      * The same as one step of a call: {@code then} gets what came of it, on the call's event loop;
      * of a refusal {@code out} hears.
      */
-    void step(
-            ServiceRequestContext call,
-            Command command,
-            StreamObserver<?> out,
-            Consumer<Result.Answer> then) {
+    void step(Call call, Command command, StreamObserver<?> out, Consumer<Result.Answer> then) {
         Refusal refusal = Rules.check(command, limits);
         if (refusal == null && replica.isFull() && Replica.grows(command)) {
             refusal = Refusal.NO_SPACE;
@@ -118,10 +113,7 @@ final class Calls {
      * applied. Rights may have been given that this member has yet to hear of.
      */
     private void admit(
-            ServiceRequestContext call,
-            StreamObserver<?> out,
-            Supplier<@Nullable Refusal> denial,
-            Runnable then) {
+            Call call, StreamObserver<?> out, Supplier<@Nullable Refusal> denial, Runnable then) {
         if (denial.get() == null) {
             then.run();
             return;
@@ -141,8 +133,7 @@ final class Calls {
     }
 
     /** What gets to know how a proposal ended, and hands it to the event loop of the call. */
-    private Consumer<Outcome<Result>> told(
-            ServiceRequestContext call, StreamObserver<?> out, Applied then) {
+    private Consumer<Outcome<Result>> told(Call call, StreamObserver<?> out, Applied then) {
         long begun = System.nanoTime();
         Status before = replica.status();
         return outcome ->
@@ -165,7 +156,7 @@ final class Calls {
 
     /** Has every member change users or roles. */
     <T extends MessageLite> void change(
-            ServiceRequestContext call,
+            Call call,
             AuthCommand command,
             StreamObserver<T> out,
             Function<Result.Answer, T> answer) {
@@ -187,10 +178,7 @@ final class Calls {
 
     /** Has every member know a token; {@code answer} gets it. */
     <T extends MessageLite> void login(
-            ServiceRequestContext call,
-            Bytes login,
-            StreamObserver<T> out,
-            Function<String, T> answer) {
+            Call call, Bytes login, StreamObserver<T> out, Function<String, T> answer) {
         replica.entry(
                 login,
                 told(
@@ -208,7 +196,7 @@ final class Calls {
 
     /** Answers what is there once this member has all that was acknowledged before this call. */
     <T extends MessageLite> void look(StreamObserver<T> out, Supplier<T> answer) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         replica.read(outcome ->
                 call.eventLoop()
                         .execute(() -> {
@@ -245,7 +233,7 @@ final class Calls {
             out.onError(Words.NOT_FOR_LEARNERS.exception());
             return;
         }
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         replica.read(outcome -> {
             switch (outcome) {
                 case ReadOutcome.Ready _ ->
@@ -262,7 +250,7 @@ final class Calls {
             Supplier<Result> read,
             StreamObserver<T> out,
             Function<Result.Answer, T> answer) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         if (cheap) {
             read(call, read, out, answer);
         } else {
@@ -270,8 +258,8 @@ final class Calls {
         }
     }
 
-    private static Executor executor(ServiceRequestContext call, boolean cheap) {
-        return cheap ? call.eventLoop() : call.blockingTaskExecutor();
+    private static Executor executor(Call call, boolean cheap) {
+        return cheap ? call.eventLoop() : call.scans();
     }
 
     /**
@@ -279,11 +267,11 @@ final class Calls {
      * else. A fault of ours, or too little memory, must not leave the caller waiting for ever.
      */
     private <T extends MessageLite> void read(
-            ServiceRequestContext call,
+            Call call,
             Supplier<Result> read,
             StreamObserver<T> out,
             Function<Result.Answer, T> answer) {
-        if (call.log().isComplete()) {
+        if (call.isOver()) {
             return;
         }
         try {

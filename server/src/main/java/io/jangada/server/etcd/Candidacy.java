@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -39,7 +38,7 @@ final class Candidacy implements Watching.Hearer {
 
     private final Calls calls;
     private final Watching watching;
-    private final ServiceRequestContext call = ServiceRequestContext.current();
+    private final Call call = Call.current();
     private final StreamObserver<?> out;
     private final ByteString name;
     private final Value value;
@@ -142,7 +141,7 @@ final class Candidacy implements Watching.Hearer {
             leave();
             return;
         }
-        call.blockingTaskExecutor()
+        call.scans()
                 .execute(() -> {
                     Range.Sort youngest =
                             new Range.Sort(Range.Order.DESCENDING, Range.Target.CREATE);

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.Member;
@@ -118,7 +116,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private <T> void change(
             MemberChange change, StreamObserver<T> out, Function<Members, T> answer) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         reconfiguring.begin(
                 change,
                 (now, refusal) ->

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -84,7 +83,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         // Who does not say which it was keeps it: a leader without one would never end.
         Put put = new Put(key(leader), value, lease, false, false, lease == 0);
         calls.step(
-                ServiceRequestContext.current(),
+                Call.current(),
                 whileLeader(leader, put),
                 out,
                 answer -> {
@@ -133,7 +132,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        Caller caller = Authentication.caller(ServiceRequestContext.current());
+        Caller caller = Authentication.caller(Call.current());
         calls.read(
                 false,
                 () -> oldest(caller, request.getName()),
@@ -161,7 +160,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         Caller caller = Authentication.caller(call);
         Span span = Candidacy.under(request.getName());
         new Observation(

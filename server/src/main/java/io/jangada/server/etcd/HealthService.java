@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -67,7 +65,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
 
     @Override
     public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {
-        Watcher watcher = new Watcher(out, ServiceRequestContext.current().eventLoop());
+        Watcher watcher = new Watcher(out, Call.current().eventLoop());
         if (!request.getService().isEmpty()) {
             out.onNext(answer(ServingStatus.SERVICE_UNKNOWN));
         } else if (add(watcher)) {

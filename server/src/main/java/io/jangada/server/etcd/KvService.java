@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.MessageLite;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -127,7 +126,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     private void stream(
             Range range, boolean serializable, StreamObserver<RangeStreamResponse> out) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         RangeStream stream =
                 new RangeStream(
                         calls,
@@ -180,7 +179,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     /** Who may what is asked when it is read, too. */
     private Supplier<Result> allowed(Operation operation, Supplier<Result> read) {
-        Caller caller = Authentication.caller(ServiceRequestContext.current());
+        Caller caller = Authentication.caller(Call.current());
         return () -> {
             Refusal refusal = guard.checkPart(caller, operation, store());
             Result result = refusal != null ? refusal : read.get();

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -80,7 +78,7 @@ final class LeaderGate implements ServerInterceptor {
         private Led(ServerCall<Q, A> call) {
             super(call);
             looks =
-                    ServiceRequestContext.current()
+                    Call.current()
                             .eventLoop()
                             .scheduleAtFixedRate(
                                     this::look, electionNanos, electionNanos, TimeUnit.NANOSECONDS);

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
@@ -85,7 +83,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
             StreamObserver<LeaseKeepAliveResponse> out) {
-        return new KeepAlive(out, ServiceRequestContext.current());
+        return new KeepAlive(out, Call.current());
     }
 
     /** One request of such a stream. Of the event loop. */
@@ -104,7 +102,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /** A stream of renewals. Unlike a watch it ends when the client has nothing more to say. */
     private final class KeepAlive implements StreamObserver<LeaseKeepAliveRequest> {
         private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
-        private final ServiceRequestContext call;
+        private final Call call;
         private final Executor loop;
         private final Runnable stop;
 
@@ -113,7 +111,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         private boolean complete;
         private boolean ended;
 
-        private KeepAlive(StreamObserver<LeaseKeepAliveResponse> out, ServiceRequestContext call) {
+        private KeepAlive(StreamObserver<LeaseKeepAliveResponse> out, Call call) {
             this.out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) out;
             this.call = call;
             this.loop = call.eventLoop();
@@ -207,7 +205,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> out) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         Refusal refusal = look(call, request, calls.replica().store());
         if (refusal != null) {
             out.onError(Words.of(refusal).exception());
@@ -237,7 +235,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /** What is told is what was asked about who may know it. */
     private void tell(
-            ServiceRequestContext call,
+            Call call,
             LeaseTimeToLiveRequest request,
             long seconds,
             StreamObserver<LeaseTimeToLiveResponse> out) {
@@ -251,8 +249,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
     }
 
-    private @Nullable Refusal look(
-            ServiceRequestContext call, LeaseTimeToLiveRequest request, Store store) {
+    private @Nullable Refusal look(Call call, LeaseTimeToLiveRequest request, Store store) {
         return guard.checkLook(
                 Authentication.caller(call),
                 request.getKeys() ? List.of(request.getID()) : List.of(),
@@ -285,7 +282,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         List<Lease> leases = store.leases().stream().sorted(SOONEST).toList();
         Refusal refusal =
                 guard.checkLook(
-                        Authentication.caller(ServiceRequestContext.current()),
+                        Authentication.caller(Call.current()),
                         leases.stream().map(Lease::id).toList(),
                         store);
         if (refusal != null) {

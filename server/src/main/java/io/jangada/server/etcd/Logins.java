@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -41,13 +39,13 @@ final class Logins {
         if (request.getSerializedSize() > LOGIN_BYTES_MAX) {
             out.onError(Words.WRONG_PASSWORD.exception());
         } else {
-            Login login = new Login(ServiceRequestContext.current(), request, out);
+            Login login = new Login(Call.current(), request, out);
             login.go(login.pause());
         }
     }
 
     private final class Login {
-        private final ServiceRequestContext call;
+        private final Call call;
         private final InetAddress from;
         private final String user;
         private final String password;
@@ -57,11 +55,9 @@ final class Logins {
         private volatile boolean waited;
 
         private Login(
-                ServiceRequestContext call,
-                AuthenticateRequest request,
-                StreamObserver<AuthenticateResponse> out) {
+                Call call, AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
             this.call = call;
-            this.from = call.remoteAddress().getAddress();
+            this.from = call.address();
             this.user = request.getName();
             this.password = request.getPassword();
             this.out = out;

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AlarmMember;
@@ -95,7 +93,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             return;
         }
         ServerId target = new ServerId(request.getTargetID());
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         CompletableFuture<?> _ =
                 replica.transfer(target)
                         .thenAccept(outcome ->
@@ -202,9 +200,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     /** Over what this member has, up to a revision; 0 for all. */
     private <T> void sum(long revision, StreamObserver<T> out, Summed<T> summed) {
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         replica.image(outcome ->
-                call.blockingTaskExecutor()
+                call.scans()
                         .execute(() -> {
                             switch (outcome) {
                                 case ImageOutcome.Taken(var _, Machine.Whole image) -> {

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.v3electionpb.LeaderResponse;
 import io.jangada.kv.Event;
@@ -63,9 +61,9 @@ final class Observation implements Watching.Hearer {
         this.caller = caller;
         this.oldest = oldest;
         this.denial = denial;
-        ServiceRequestContext call = ServiceRequestContext.current();
+        Call call = Call.current();
         this.loop = call.eventLoop();
-        this.reader = call.blockingTaskExecutor();
+        this.reader = call.scans();
         out.setOnReadyHandler(() -> loop.execute(this::tell));
         out.setOnCancelHandler(() -> loop.execute(this::end));
         watching.opened(this);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -94,9 +93,9 @@ final class Passwords {
      * For who still waits when it is its turn. A fault of ours must not leave the caller waiting
      * for ever.
      */
-    void hashing(ServiceRequestContext call, StreamObserver<?> out, Runnable work) {
+    void hashing(Call call, StreamObserver<?> out, Runnable work) {
         Runnable all =
-                call.makeContextAware(() -> {
+                () -> {
                     try {
                         if (!((ServerCallStreamObserver<?>) out).isCancelled()) {
                             work.run();
@@ -109,9 +108,9 @@ final class Passwords {
                                         .withDescription(fault.toString())
                                         .asRuntimeException());
                     }
-                });
+                };
         try {
-            threads.execute(all);
+            threads.execute(() -> call.within(all));
         } catch (RejectedExecutionException full) {
             out.onError(Words.TOO_MANY_REQUESTS.exception());
         }

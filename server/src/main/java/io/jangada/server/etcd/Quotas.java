@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.MessageLite;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -52,7 +51,7 @@ public final class Quotas implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        String user = Authentication.caller(ServiceRequestContext.current()).name();
+        String user = Authentication.caller(Call.current()).name();
         ServerCall.Listener<Q> listener = next.startCall(call, metadata);
         if (rate.isNone() || user.equals(AuthStore.ROOT) || !isKnown(user)) {
             return listener;

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.RangeResponse;
@@ -34,7 +32,7 @@ final class RangeStream {
     private final Range range;
     private final Supplier<@Nullable Refusal> denied;
     private final ServerCallStreamObserver<RangeStreamResponse> out;
-    private final ServiceRequestContext call = ServiceRequestContext.current();
+    private final Call call = Call.current();
 
     private Span rest;
     private long left;
@@ -90,7 +88,7 @@ final class RangeStream {
             return;
         }
         reading = true;
-        call.blockingTaskExecutor().execute(this::read);
+        call.scans().execute(this::read);
     }
 
     private void read() {

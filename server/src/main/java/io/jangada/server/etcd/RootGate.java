@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -50,7 +48,7 @@ final class RootGate implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        Words refusal = refusal(method, Authentication.caller(ServiceRequestContext.current()));
+        Words refusal = refusal(method, Authentication.caller(Call.current()));
         if (refusal != null) {
             return refusal.refuse(call);
         }

@@ -21,6 +21,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -162,6 +164,14 @@ public final class Services {
                 .build();
     }
 
+    /** That of keys and values alone, behind the same gates. */
+    public ServerServiceDefinition keys() {
+        return definitions.stream()
+                .filter(each -> each.getServiceDescriptor().getName().equals(KVGrpc.SERVICE_NAME))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** {@code grpc} as its clients see it. */
     public static HttpService unbundled(HttpService grpc) {
         return Bundles.open(grpc);
@@ -193,6 +203,9 @@ public final class Services {
                     instanceof ContentTooLargeException large) { // and nobody waited for the rest
                 return Words.overReceiveLimit("" + large.transferred(), "" + receiveBytesMax);
             }
+            if (isCutShort(cause)) {
+                return Status.INTERNAL.withDescription("the request ended within its message");
+            }
             boolean meant =
                     cause instanceof StatusRuntimeException
                             || cause instanceof ResponseCompleteException; // it has its answer
@@ -201,6 +214,13 @@ public final class Services {
                         .log(System.Logger.Level.ERROR, "a call failed", cause);
             }
             return null;
+        }
+
+        /** Armeria reads as much as a request announces, whether or not that has come. */
+        private static boolean isCutShort(Throwable cause) {
+            return cause instanceof IndexOutOfBoundsException
+                    && Arrays.stream(cause.getStackTrace())
+                            .anyMatch(frame -> frame.getClassName().endsWith("MessageDeframer"));
         }
     }
 }

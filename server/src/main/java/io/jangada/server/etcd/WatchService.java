@@ -1,7 +1,5 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -35,6 +33,6 @@ final class WatchService implements BindableService {
                 bounds,
                 guard,
                 (ServerCallStreamObserver<Bundle>) out,
-                ServiceRequestContext.current());
+                Call.current());
     }
 }

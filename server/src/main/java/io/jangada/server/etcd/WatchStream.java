@@ -1,7 +1,6 @@
 package io.jangada.server.etcd;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -54,7 +53,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watching.Hearer
     private final Watching watching;
     private final Services.Bounds bounds;
     private final Guard guard;
-    private final ServiceRequestContext call;
+    private final Call call;
     private final ServerCallStreamObserver<Bundle> out;
     private final ScheduledExecutorService loop;
     private final ScheduledFuture<?> progress;
@@ -99,7 +98,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watching.Hearer
             Services.Bounds bounds,
             Guard guard,
             ServerCallStreamObserver<Bundle> out,
-            ServiceRequestContext call) {
+            Call call) {
         this.calls = calls;
         this.watching = watching;
         this.bounds = bounds;

@@ -32,6 +32,7 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.server.direct.Shortcut;
 import io.jangada.server.etcd.Services;
 
 import org.junit.jupiter.api.AfterEach;
@@ -79,7 +80,8 @@ class DoorkeeperTest {
                         })
                         .service(
                                 GrpcService.builder().addService(new Waiting()).build(),
-                                doorkeeper::guard)
+                                doorkeeper::guard,
+                                new Shortcut(new Waiting().bindService(), doorkeeper)::around)
                         .build();
         server.start().join();
         channel =
@@ -189,6 +191,22 @@ class DoorkeeperTest {
     }
 
     @Test
+    void whatGoesAroundArmeriaIsCountedAndRefusedToo() throws Exception {
+        for (int i = 1; i <= 3; i++) {
+            CompletableFuture<String> _ = put(1);
+            next();
+        }
+        assertThat(heardOf).hasValue(1);
+        writesRefused = true;
+
+        assertThat(put(1).join()).isEqualTo(WORDS);
+        assertThat(doorkeeper.refused()).isEqualTo(1);
+        assertThat(doorkeeper.underWay()).isEqualTo(3);
+        channel.shutdownNow();
+        awaitUnderWay(0);
+    }
+
+    @Test
     void whoGoesAwayMakesRoomToo() throws Exception {
         beLate();
         for (int i = 0; i < Limit.LEAST; i++) {
@@ -246,7 +264,7 @@ class DoorkeeperTest {
         assertThat(put().join()).isEqualTo(WORDS);
         answer.run();
         assertThat(other.join()).isEqualTo("done");
-        assertThat(heardOf).as("on the same connection").hasValue(2);
+        assertThat(heardOf).as("on the same connection").hasValue(1);
     }
 
     private void beLate() {

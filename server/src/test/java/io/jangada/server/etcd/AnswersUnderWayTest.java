@@ -12,7 +12,9 @@ final class AnswersUnderWayTest {
     private final AnswersUnderWay underWay = new AnswersUnderWay(100_000);
 
     private boolean take(int size) {
-        return underWay.take(ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/")), size);
+        return underWay.take(
+                ArmeriaCall.of(ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/"))),
+                size);
     }
 
     /** Its client may never take it, and others are to read meanwhile. */

@@ -62,7 +62,7 @@ final class AuthenticationTest {
                             call,
                             metadata,
                             (_, _) -> {
-                                told.add(Authentication.caller(context).name());
+                                told.add(Authentication.caller(ArmeriaCall.of(context)).name());
                                 return new Service();
                             });
             context.eventLoop().submit(listener::onReady).get(20, TimeUnit.SECONDS);
