@@ -69,7 +69,8 @@ final class Gathering {
      */
     boolean isDue(long now, int own, long youngest) {
         int count = own + forwarded;
-        if (count > waiting) {
+        // Not what is left of an earlier batch, which nobody took.
+        if (count > waiting && (forwardedSinceLook || youngest - since >= 0)) {
             long left = left(forwardedSinceLook ? now : youngest);
             waited |= left > 0;
             joinedLate |= (waiting > 0 || own > 1) && left < interval / 2;

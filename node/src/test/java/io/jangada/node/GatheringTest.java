@@ -101,6 +101,18 @@ final class GatheringTest {
         assertThat(leader.counter.runs).isLessThan(200);
     }
 
+    @Test
+    void whatCannotLeaveHasNotWaitedInVain() {
+        Gathering gathering = new Gathering();
+        long now = 0;
+        for (int i = 0; i < 2 * Gathering.IN_VAIN_MAX; i++) {
+            now += LINGER;
+            assertThat(gathering.isDue(now, 1, 0)).isTrue();
+            gathering.release(now, LINGER);
+        }
+        assertThat(gathering.isDue(now + 1, 2, now + 1)).isFalse();
+    }
+
     /** The first has left, so that the next would wait. */
     private long begin() {
         linger(LINGER);
