@@ -5,9 +5,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -34,6 +36,7 @@ final class Frames implements AutoCloseable {
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel connection;
+    private volatile boolean corked;
 
     /**
      * @param headers with the trailers
@@ -50,16 +53,36 @@ final class Frames implements AutoCloseable {
                                 new ChannelInitializer<>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline()
-                                                .addLast(
-                                                        Http2FrameCodecBuilder.forClient().build(),
-                                                        new Http2MultiplexHandler(
-                                                                new ChannelInboundHandlerAdapter()));
+                                        speak(channel);
                                     }
                                 })
                         .connect(address)
                         .syncUninterruptibly()
                         .channel();
+    }
+
+    private void speak(Channel channel) {
+        channel.config().setWriteBufferHighWaterMark(Integer.MAX_VALUE);
+        ChannelHandler cork =
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void flush(ChannelHandlerContext context) {
+                        if (!corked) {
+                            context.flush();
+                        }
+                    }
+                };
+        channel.pipeline()
+                .addLast(cork, Http2FrameCodecBuilder.forClient().build())
+                .addLast(new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
+    }
+
+    /** What is sent within {@code work} leaves in one write. */
+    void together(Runnable work) {
+        corked = true;
+        work.run();
+        connection.eventLoop().submit(() -> corked = false).syncUninterruptibly();
+        connection.flush();
     }
 
     static Http2StreamFrame data(byte[] bytes, boolean last, int padding) {
@@ -68,6 +91,10 @@ final class Frames implements AutoCloseable {
 
     /** Sends each of {@code frames} by itself on a new stream, and waits for the end of that. */
     Answer call(List<Http2StreamFrame> frames) {
+        return send(frames).orTimeout(20, TimeUnit.SECONDS).join();
+    }
+
+    CompletableFuture<Answer> send(List<Http2StreamFrame> frames) {
         Reader reader = new Reader();
         Channel stream =
                 new Http2StreamChannelBootstrap(connection)
@@ -78,7 +105,7 @@ final class Frames implements AutoCloseable {
         for (Http2StreamFrame frame : frames) {
             ChannelFuture _ = stream.writeAndFlush(frame);
         }
-        return reader.answer.orTimeout(20, TimeUnit.SECONDS).join();
+        return reader.answer;
     }
 
     @Override

@@ -9,12 +9,15 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +143,27 @@ final class ShortcutTest {
                 assertThat(told(later)).isEqualTo(told(first));
                 assertThat(isDirect(later)).isEqualTo(shape.direct);
             }
+        }
+    }
+
+    /** As when a member stood still until their deadlines were over. */
+    @Test
+    void callsThatAreReadTogetherWithTheirEndLeaveTheConnectionOpen() {
+        byte[] own =
+                message(
+                        RangeRequest.newBuilder()
+                                .setKey(KEY.substring(0, 1))
+                                .setSerializable(true));
+        try (Frames connection = new Frames(member.address())) {
+            connection.call(frames(Shape.WHOLE));
+            connection.together(() -> {
+                for (int i = 0; i < 500; i++) {
+                    Http2StreamFrame reset = new DefaultHttp2ResetFrame(Http2Error.CANCEL);
+                    var _ = connection.send(List.of(begin(), last(own), reset));
+                }
+            });
+            assertThat(connection.call(frames(Shape.WHOLE)).headers().get("grpc-status"))
+                    .hasToString("0");
         }
     }
 

@@ -33,6 +33,9 @@ final class DirectCall extends Call {
     private final CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
 
     private ServerCall.Listener<MessageLite> service = NOBODY;
+    private @Nullable MessageLite request;
+    private boolean begun;
+    private boolean asked;
 
     /** Whether nothing is written any more: it has its answer, or nobody waits for one. */
     private boolean settled;
@@ -52,14 +55,27 @@ final class DirectCall extends Call {
     }
 
     void begin(Metadata metadata, MessageLite request) {
-        try {
-            within(() -> {
-                service = method.getServerCallHandler().startCall(new Answer(), metadata);
-                if (!settled) {
-                    service.onMessage(request);
-                    service.onHalfClose();
-                }
+        this.request = request;
+        serve(() -> service = method.getServerCallHandler().startCall(new Answer(), metadata));
+        begun = true;
+        deliver();
+    }
+
+    /** Not before it is asked for: a call may have to wait until it is known who makes it. */
+    private void deliver() {
+        MessageLite only = request;
+        if (asked && !settled && only != null) {
+            request = null;
+            serve(() -> {
+                service.onMessage(only);
+                service.onHalfClose();
             });
+        }
+    }
+
+    private void serve(Runnable step) {
+        try {
+            within(step);
         } catch (StatusRuntimeException refused) {
             close(refused.getStatus(), null);
         } catch (RuntimeException | OutOfMemoryError fault) {
@@ -144,7 +160,12 @@ final class DirectCall extends Call {
         private @Nullable MessageLite message;
 
         @Override
-        public void request(int messages) {}
+        public void request(int messages) {
+            asked = true;
+            if (begun) { // later, when whoever asks can listen
+                eventLoop().execute(DirectCall.this::deliver);
+            }
+        }
 
         @Override
         public void sendHeaders(Metadata headers) {}

@@ -139,6 +139,9 @@ final class Junction extends Http2FrameListenerDecorator {
         DirectCall call = new DirectCall(connection, stream.id(), first.method.definition(), leave);
         stream.setProperty(taken, call);
         call.begin(metadata, request);
+        if (streams.goAwaySent()) { // the connection ends with its last call, perhaps this one
+            connection.http2.flush(connection.place);
+        }
         return true;
     }
 }
