@@ -25,12 +25,15 @@ final class MainTest {
 
     @TempDir private Path directory;
 
-    /** In the C locale, where Java itself cannot read such arguments. */
+    /**
+     * In the C locale, where Java itself cannot read such arguments. It hears Ctrl-C also where a
+     * script runs the tests in its background.
+     */
     private Process start(String endpoint, String arguments) throws Exception {
         Path script = directory.resolve("script");
         Files.writeString(
                 script,
-                "exec '%s/bin/java' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' io.jangada.client.Main %s"
+                "exec env --default-signal=INT '%s/bin/java' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' io.jangada.client.Main %s"
                         .formatted(
                                 System.getProperty("java.home"),
                                 System.getProperty("java.class.path"),
