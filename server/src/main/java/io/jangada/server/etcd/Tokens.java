@@ -7,6 +7,8 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -41,14 +43,21 @@ public final class Tokens {
 
     /** Of one user: with the password it had then, so that another one ends it. */
     private static final class Known {
+        final byte[] token;
         final String user;
         final String hash;
         volatile long seen;
 
-        Known(String user, String hash, long seen) {
+        Known(String token, String user, String hash, long seen) {
+            this.token = token.getBytes(StandardCharsets.UTF_8);
             this.user = user;
             this.hash = hash;
             this.seen = seen;
+        }
+
+        /** In the same time, however many of its letters are right. */
+        boolean is(String shown) {
+            return MessageDigest.isEqual(token, shown.getBytes(StandardCharsets.UTF_8));
         }
 
         boolean isIn(AuthStore.State state) {
@@ -63,6 +72,8 @@ public final class Tokens {
     private final InstantSource calendar;
     private final long nanos;
     private final SecureRandom random = new SecureRandom();
+
+    /** By the end of each, which is no secret. */
     private final Map<String, Known> known = new ConcurrentHashMap<>();
 
     /** The index of the last login that was applied here. */
@@ -119,6 +130,10 @@ public final class Tokens {
         return login.slice(1, TIME_AT).text() + "." + index;
     }
 
+    private static String end(String token) {
+        return token.substring(token.lastIndexOf('.') + 1);
+    }
+
     /** From now on the token of this entry is known here. */
     void applied(Bytes login, long index) {
         long now = clock.getAsLong();
@@ -127,7 +142,8 @@ public final class Tokens {
             String user = login.slice(USER_AT, login.size()).text();
             AuthStore.User there = auth.get().state().users().get(user);
             if (there != null && auth.get().isEnabled()) {
-                known.put(token(login, index), new Known(user, there.hash(), now - age(login)));
+                String token = token(login, index);
+                known.put(end(token), new Known(token, user, there.hash(), now - age(login)));
             }
         }
         newest = index;
@@ -163,8 +179,7 @@ public final class Tokens {
      */
     boolean mayCome(String token) {
         try {
-            return signed == null
-                    && Long.parseLong(token.substring(token.lastIndexOf('.') + 1)) > newest;
+            return signed == null && Long.parseLong(end(token)) > newest;
         } catch (NumberFormatException _) {
             return false;
         }
@@ -180,10 +195,10 @@ public final class Tokens {
         if (signed != null) {
             return signed.caller(token);
         }
-        Known one = known.get(token);
+        Known one = known.get(end(token));
         AuthStore now = auth.get();
         long time = clock.getAsLong();
-        if (one == null || time - one.seen > nanos || !one.isIn(now.state())) {
+        if (one == null || !one.is(token) || time - one.seen > nanos || !one.isIn(now.state())) {
             return null;
         }
         one.seen = time;

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 /** When a simple token ends. It lives for five minutes after it was seen last. */
 final class TokensTest {
     private final AuthStore auth = new AuthStore(AuthStore.State.FIRST);
+    private long index;
     private long minutes;
     private Tokens tokens = member(0);
 
@@ -44,8 +45,8 @@ final class TokensTest {
     }
 
     private String applied(Bytes login) {
-        tokens.applied(login, 7);
-        return Tokens.token(login, 7);
+        tokens.applied(login, ++index);
+        return Tokens.token(login, index);
     }
 
     private boolean worksAt(long minute, String token) {
@@ -72,6 +73,13 @@ final class TokensTest {
         tokens.caughtUp();
         assertThat(worksAt(5, one)).isTrue();
         assertThat(worksAt(6, other)).isFalse();
+    }
+
+    @Test
+    void itsEndAloneIsNotEnough() {
+        String token = applied(tokens.login("ann"));
+        assertThat(worksAt(0, "-" + token.substring(1))).isFalse();
+        assertThat(worksAt(0, token)).isTrue();
     }
 
     @Test
