@@ -78,7 +78,7 @@ record Flags(SortedMap<String, String> values, List<String> warnings) {
             }
             if (!KnownFlags.obeys(name)) {
                 values.remove(name);
-                warnings.add("--" + name + " is accepted and has no effect yet");
+                warnings.add("--" + name + " is accepted and has no effect");
             }
         }
         return new Flags(values, warnings);

@@ -45,6 +45,12 @@ final class Metrics {
                 "etcd_disk_wal_fsync_duration_seconds",
                 "The latency distributions of fsync called by WAL.",
                 writes);
+        // Nothing is written beside journal and snapshots; dashboards ask for the names.
+        out.histogram(
+                "etcd_disk_backend_commit_duration_seconds",
+                "The latency distributions of commit called by backend.",
+                Histogram.doubling(0.001, 14));
+        out.gauge("etcd_disk_defrag_inflight", "Whether or not defrag is active on the member.", 0);
         others.forEach(each -> each.accept(out));
         Procfs.write(out);
         return out.toString();

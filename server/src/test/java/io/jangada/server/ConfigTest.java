@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -290,13 +291,13 @@ final class ConfigTest {
         assertThat(flags.warnings())
                 .containsExactly(
                         "environment variable ETCD_NO_SUCH is not known",
-                        "--client-cert-file is accepted and has no effect yet",
-                        "--experimental-compact-hash-check-time is accepted and has no effect yet",
-                        "--experimental-initial-corrupt-check is accepted and has no effect yet",
-                        "--max-snapshots is accepted and has no effect yet",
-                        "--pre-vote is accepted and has no effect yet",
-                        "--socket-reuse-port is accepted and has no effect yet",
-                        "--warning-unary-request-duration is accepted and has no effect yet");
+                        "--client-cert-file is accepted and has no effect",
+                        "--experimental-compact-hash-check-time is accepted and has no effect",
+                        "--experimental-initial-corrupt-check is accepted and has no effect",
+                        "--max-snapshots is accepted and has no effect",
+                        "--pre-vote is accepted and has no effect",
+                        "--socket-reuse-port is accepted and has no effect",
+                        "--warning-unary-request-duration is accepted and has no effect");
     }
 
     @Test
@@ -397,5 +398,18 @@ final class ConfigTest {
         assertThatThrownBy(() -> config(arguments.strip().split(" ")))
                 .isInstanceOf(CannotStart.class)
                 .hasMessage(sentence.strip());
+    }
+
+    @Test
+    void helpShowsFlagsByWhatTheyAreAbout() {
+        Said help = Said.run("server", "--help");
+        assertThat(help.exit()).isZero();
+        List<String> order = new ArrayList<>();
+        for (KnownFlags.Group group : KnownFlags.OBEYED) {
+            order.add("\n\n" + group.title() + "\n");
+            group.flags().forEach(flag -> order.add("  --" + flag.name() + " "));
+        }
+        assertThat(KnownFlags.OBEYED).hasSizeGreaterThan(4);
+        assertThat(help.out()).containsSubsequence(order);
     }
 }

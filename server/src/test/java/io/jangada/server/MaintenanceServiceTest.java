@@ -163,6 +163,19 @@ final class MaintenanceServiceTest {
             assertThatThrownBy(() ->
                             maintenance(member).downgrade(DowngradeRequest.getDefaultInstance()))
                     .hasMessageContaining("invalid downgrade target version");
+            DowngradeRequest cancel =
+                    DowngradeRequest.newBuilder()
+                            .setAction(DowngradeRequest.DowngradeAction.CANCEL)
+                            .build();
+            assertThatThrownBy(() -> maintenance(member).downgrade(cancel))
+                    .hasMessage("FAILED_PRECONDITION: etcdserver: no inflight downgrade job");
+            AlarmRequest raise =
+                    AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).build();
+            assertThatThrownBy(() -> maintenance(member).alarm(raise))
+                    .hasMessageStartingWith("UNIMPLEMENTED");
+            Series series = Series.of(member);
+            assertThat(series.of("etcd_disk_defrag_inflight")).isZero();
+            assertThat(series.of("etcd_disk_backend_commit_duration_seconds_count")).isZero();
         }
     }
 }
