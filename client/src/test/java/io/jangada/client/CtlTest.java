@@ -492,6 +492,8 @@ final class CtlTest {
         assertThat(new String(shell.getInputStream().readAllBytes(), ISO_8859_1))
                 .contains("complete ")
                 .endsWith(" jangada\n");
+        assertThat(run(Map.of(), "completion", "zsh").out())
+                .contains("bashcompinit", "grant-permission");
         assertThat(run(Map.of(), "completion", "fish").err())
                 .contains("completion is there for bash and zsh");
     }

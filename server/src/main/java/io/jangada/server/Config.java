@@ -137,7 +137,7 @@ record Config(
         List<Url> more = Stream.concat(metrics.stream(), web.urls().stream()).toList();
         InitialCluster cluster = cluster(flags, name, advertisePeers, token);
         List<String> warnings = new ArrayList<>(flags.warnings());
-        Privacy.check(directory, "700", warnings);
+        Privacy.checkData(directory, flags.on("secure"), warnings);
         Security.Urls all =
                 new Security.Urls(
                         listenClients, more, advertiseClients, listenPeers, advertisePeers);
@@ -169,7 +169,7 @@ record Config(
                         metrics,
                         watchProgress(flags, warnings),
                         compaction(flags),
-                        TokenFlag.read(flags.text("auth-token", "simple"), warnings),
+                        TokenFlag.read(flags, warnings),
                         Duration.ofSeconds(number(flags, "auth-token-ttl", 300, 1, 1 << 30)),
                         (int) number(flags, "bcrypt-cost", 10, 4, 31),
                         userRate(flags),

@@ -197,7 +197,7 @@ record Security(@Nullable Tls clients, @Nullable PeerTls peers, boolean names, b
         private Identity identity(String certificate, String key) throws CannotStart {
             try {
                 Identity identity = Identity.of(file(certificate), file(key));
-                Privacy.check(file(key), "600", warnings);
+                Privacy.check(file(key), "600", strict, warnings);
                 return identity;
             } catch (IOException unusable) {
                 throw unusable("--" + certificate, unusable);

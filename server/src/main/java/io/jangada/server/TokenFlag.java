@@ -23,7 +23,8 @@ final class TokenFlag {
     private TokenFlag() {}
 
     /** Null for simple ones. A secret that is open to others is warned of. */
-    static @Nullable SignedTokens read(String text, List<String> warnings) throws CannotStart {
+    static @Nullable SignedTokens read(Flags flags, List<String> warnings) throws CannotStart {
+        String text = flags.text(FLAG, "simple");
         String[] parts = text.split(",", -1);
         if (text.equals("simple") || text.isEmpty()) {
             return null;
@@ -46,7 +47,7 @@ final class TokenFlag {
         try {
             String secret = options.get("priv-key");
             if (secret != null) {
-                Privacy.check(Path.of(secret), "600", warnings);
+                Privacy.check(Path.of(secret), "600", flags.on("secure"), warnings);
             }
             return of(method, options);
         } catch (NoSuchFileException missing) {

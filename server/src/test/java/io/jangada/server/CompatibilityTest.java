@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** The page on compatibility has each call and each metric, and names tests that there are. */
 final class CompatibilityTest {
     private static final Path ROOT = Path.of("..");
-    private static final List<ServiceDescriptor> SERVICES =
+    static final List<ServiceDescriptor> SERVICES =
             List.of(
                     AuthGrpc.getServiceDescriptor(),
                     ClusterGrpc.getServiceDescriptor(),

@@ -78,6 +78,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * What a server answers each kind of user for each call. Users are root, a reader and a writer of
@@ -112,6 +113,13 @@ final class EveryCall {
 
     /** By user and call: "OK", or the code and the text of the refusal. */
     static Map<String, String> of(Channel server) throws Exception {
+        return of(server, user -> byToken(server, user));
+    }
+
+    /**
+     * The same, where {@code server} is for who prepares, and users say who they are {@code as}.
+     */
+    static Map<String, String> of(Channel server, Function<String, Channel> as) throws Exception {
         String peerUrl =
                 ClusterGrpc.newBlockingStub(server)
                         .memberList(MemberListRequest.getDefaultInstance())
@@ -123,18 +131,7 @@ final class EveryCall {
         Map<String, String> all = new LinkedHashMap<>(before.answers);
         prepare(server);
         for (String user : USERS) {
-            Metadata headers = new Metadata();
-            Metadata.Key<String> token = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-            if (user.equals("forged")) {
-                headers.put(token, "abcdefghijklmnop.7");
-            } else if (!user.equals("nobody")) {
-                headers.put(token, token(server, user));
-            }
-            EveryCall calls =
-                    new EveryCall(
-                            ClientInterceptors.intercept(
-                                    server, MetadataUtils.newAttachHeadersInterceptor(headers)),
-                            peerUrl);
+            EveryCall calls = new EveryCall(as.apply(user), peerUrl);
             calls.user = user;
             calls.keys();
             calls.leases();
@@ -146,8 +143,16 @@ final class EveryCall {
         return all;
     }
 
-    private static String token(Channel server, String user) {
-        return token(server, user, PASSWORD);
+    static Channel byToken(Channel server, String user) {
+        Metadata headers = new Metadata();
+        Metadata.Key<String> token = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+        if (user.equals("forged")) {
+            headers.put(token, "abcdefghijklmnop.7");
+        } else if (!user.equals("nobody")) {
+            headers.put(token, token(server, user, PASSWORD));
+        }
+        return ClientInterceptors.intercept(
+                server, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     static String token(Channel server, String user, String password) {

@@ -41,6 +41,11 @@ public final class Papers {
         return this;
     }
 
+    /** Of somebody who serves on another one. */
+    public Papers elsewhere(String name) throws IOException {
+        return issue(new Authority.Subject(name, List.of("192.0.2.1"), true));
+    }
+
     private Papers issue(Authority.Subject subject) throws IOException {
         authority
                 .issue(subject, Instant.now(), end)
@@ -74,6 +79,22 @@ public final class Papers {
             flags.add(side + "trusted-ca-file=" + file("trusted.crt"));
         }
         return flags;
+    }
+
+    /** For such a member that is alone, shows the certificate of "db" and trusts us. */
+    String[] secure(int peerPort, String... more) throws IOException {
+        trust("ca.crt");
+        String peer = "https://127.0.0.1:" + peerPort;
+        List<String> flags = strict("db");
+        flags.addAll(
+                List.of(
+                        "--listen-client-urls=https://127.0.0.1:0",
+                        "--advertise-client-urls=https://127.0.0.1:9",
+                        "--listen-peer-urls=" + peer,
+                        "--initial-advertise-peer-urls=" + peer,
+                        "--initial-cluster=default=" + peer));
+        flags.addAll(List.of(more));
+        return flags.toArray(String[]::new);
     }
 
     /** For a member that serves clients at an https URL. */

@@ -119,6 +119,25 @@ final class SecurityTest {
         believes(clients(signed("--client-cert-allowed-cn=bob")).trust(), "bob", "alice");
     }
 
+    @Test
+    void andTheSameOfMembers() throws Exception {
+        String text =
+                """
+                data-dir: %1$s/data
+                listen-peer-urls: https://127.0.0.1:1
+                initial-advertise-peer-urls: https://127.0.0.1:1
+                peer-transport-security:
+                  cert-file: %1$s/db.crt
+                  key-file: %1$s/db.key
+                  trusted-ca-file: %1$s/ca.crt
+                  allowed-cn: [alice]
+                """
+                        .formatted(papers.file("ca.crt").getParent());
+        Path file = Files.writeString(folder.resolve("etcd.yml"), text);
+        Config config = Config.of(Flags.read(List.of("--config-file=" + file), Map.of()));
+        believes(peers(config.security()).trust(), "alice", "bob");
+    }
+
     private X509ExtendedTrustManager configured(String text) throws Exception {
         Path file = Files.writeString(folder.resolve("etcd.yml"), text);
         Flags flags = Flags.read(List.of("--config-file=" + file), Map.of());

@@ -63,6 +63,7 @@ final class ShortcutTest {
         TRAILERS_ALONE(false, "13"),
         CUT_SHORT(false, "13"),
         NO_PROTOBUF(false, null),
+        NESTED_TEN_THOUSAND_DEEP(false, "13"),
         SAID_TO_BE_COMPRESSED(false, null),
         UNKNOWN_ENCODING(false, null),
         NO_GRPC(false, null),
@@ -105,6 +106,7 @@ final class ShortcutTest {
             case TRAILERS_ALONE -> List.of(begin(), trailers());
             case CUT_SHORT -> whole(headers(), changed(3, 0x7f));
             case NO_PROTOBUF -> whole(headers(), changed(5, 0xff));
+            case NESTED_TEN_THOUSAND_DEEP -> whole(headers(), nested());
             case SAID_TO_BE_COMPRESSED -> whole(headers(), changed(0, 1));
             case UNKNOWN_ENCODING -> whole(headers().add("grpc-encoding", "none such"), GET);
             case NO_GRPC -> whole(headers().set("content-type", "text/plain"), GET);
@@ -193,6 +195,13 @@ final class ShortcutTest {
     private static byte[] changed(int at, int to) {
         byte[] bytes = GET.clone();
         bytes[at] = (byte) to;
+        return bytes;
+    }
+
+    /** Each byte begins a group within the one before. */
+    private static byte[] nested() {
+        byte[] bytes = GET.clone();
+        Arrays.fill(bytes, 5, bytes.length, (byte) (15 << 3 | 3));
         return bytes;
     }
 

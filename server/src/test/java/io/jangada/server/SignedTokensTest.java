@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /** {@code --auth-token=jwt}: tokens that no member has to remember. */
@@ -214,7 +215,10 @@ final class SignedTokensTest {
     }
 
     private static void wrong(String value, String why) {
-        assertThatThrownBy(() -> TokenFlag.read(value, new ArrayList<>()))
+        assertThatThrownBy(() ->
+                        TokenFlag.read(
+                                Flags.read(List.of("--auth-token=" + value), Map.of()),
+                                new ArrayList<>()))
                 .isInstanceOf(CannotStart.class)
                 .hasMessage("--auth-token: " + why);
     }

@@ -8,16 +8,12 @@ import io.jangada.client.Client;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.examples.SecureTour;
-import io.jangada.tls.Identity;
-import io.jangada.tls.Trust;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -26,13 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 /** Clients over TLS: who is let in, as whom, and what happens when certificates change. */
 final class TlsTest {
@@ -140,24 +129,10 @@ final class TlsTest {
         }
     }
 
-    private String[] secure(int peerPort) throws IOException {
-        papers.trust("ca.crt");
-        String peer = "https://127.0.0.1:" + peerPort;
-        List<String> flags = papers.strict("db");
-        flags.addAll(
-                List.of(
-                        "--listen-client-urls=https://127.0.0.1:0",
-                        "--advertise-client-urls=https://127.0.0.1:9",
-                        "--listen-peer-urls=" + peer,
-                        "--initial-advertise-peer-urls=" + peer,
-                        "--initial-cluster=default=" + peer));
-        return flags.toArray(String[]::new);
-    }
-
     @Test
     void theExampleForSecureMembersRunsAgainAndAgain() throws Exception {
         papers.client("app");
-        try (TestMember member = TestMember.start(data, secure(Ports.free()))) {
+        try (TestMember member = TestMember.start(data, papers.secure(Ports.free()))) {
             List<String> endpoints = List.of("https://127.0.0.1:" + member.address().getPort());
             for (int visit = 0; visit < 2; visit++) {
                 List<String> out = new ArrayList<>();
@@ -167,41 +142,6 @@ final class TlsTest {
                                 "app/colour: green",
                                 "others/colour: etcdserver: permission denied");
             }
-        }
-    }
-
-    /** A certificate of the same authority is not enough there. */
-    @Test
-    void onlyMembersGetToThePortOfASecureMember() throws Exception {
-        int port = Ports.free();
-        try (TestMember _ = TestMember.start(data, secure(port))) {
-            assertThat(isAnswered(port, "db", "TLSv1.3")).isTrue();
-            assertThat(isAnswered(port, "alice", "TLSv1.3")).isFalse();
-            assertThat(isAnswered(port, null, "TLSv1.3")).isFalse();
-            assertThat(isAnswered(port, "db", "TLSv1.2")).isFalse();
-        }
-    }
-
-    /** Whether there comes a byte of HTTP/2 for whoever shows this certificate. */
-    private boolean isAnswered(int port, @Nullable String name, String protocol) throws Exception {
-        KeyManager[] shown = {};
-        if (name != null) {
-            shown =
-                    new KeyManager[] {
-                        Identity.of(papers.file(name + ".crt"), papers.file(name + ".key"))
-                    };
-        }
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(shown, new TrustManager[] {Trust.inAnybody()}, null);
-        try (SSLSocket socket =
-                (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setProtocols(new String[] {protocol});
-            parameters.setApplicationProtocols(new String[] {"h2"});
-            socket.setSSLParameters(parameters);
-            return socket.getInputStream().read() >= 0;
-        } catch (SSLException | SocketException refused) {
-            return false;
         }
     }
 
@@ -288,14 +228,37 @@ final class TlsTest {
     @Test
     void aKeyThatIsOpenToOthersIsWarnedOfOnce() throws Exception {
         Path key = papers.file("db.key");
-        Flags flags = Flags.read(List.of(secure(7)), Map.of());
+        Flags flags = Flags.read(List.of(papers.secure(7)), Map.of());
         assertThat(Config.of(flags).warnings()).isEmpty();
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
         assertThat(Config.of(flags).warnings())
-                .containsExactly("%s is open to others (rw-r--r--): chmod 600 %1$s".formatted(key));
+                .containsExactly("%s is open to others (rw-r-----): chmod 600 %1$s".formatted(key));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         String token = "--auth-token=jwt,sign-method=HS256,priv-key=" + key;
         assertThat(Config.of(Flags.read(List.of(token), Map.of())).warnings())
                 .containsExactly("%s is open to others (rw-r--r--): chmod 600 %1$s".formatted(key));
+    }
+
+    @Test
+    void aSecureMemberDoesNotStartOnWhatEverybodyMayReadOrOnALink() throws Exception {
+        Path link = Files.createSymbolicLink(folder.resolve("link"), data);
+        cannot(
+                "--secure: --data-dir " + link + " is a link; name the directory itself",
+                papers.secure(7, "--data-dir=" + link));
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+        cannot(
+                "--secure: %s is open to others (rwxr-xr-x): chmod 700 %1$s".formatted(data),
+                papers.secure(7, "--data-dir=" + data));
+        for (String name : List.of("eve.key", "db.key")) {
+            Path key = papers.file(name);
+            Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+            cannot(
+                    "--secure: %s is open to others (rw-r--r--): chmod 600 %1$s".formatted(key),
+                    papers.secure(
+                            7,
+                            "--auth-token=jwt,sign-method=HS256,priv-key="
+                                    + papers.file("eve.key")));
+        }
     }
 
     @Test

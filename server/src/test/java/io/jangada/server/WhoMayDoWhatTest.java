@@ -7,10 +7,17 @@ import static java.util.Map.entry;
 
 import com.google.common.util.concurrent.ListenableFuture;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcdserverpb.AuthGrpc;
+import io.jangada.api.etcdserverpb.AuthUserAddRequest;
 import io.jangada.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.jangada.api.etcdserverpb.AuthUserDeleteRequest;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
@@ -27,10 +34,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -128,6 +137,58 @@ final class WhoMayDoWhatTest {
             }
         });
         assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void noCallIsLeftOut() throws Exception {
+        Set<String> asked = new TreeSet<>();
+        ClientInterceptor noting =
+                new ClientInterceptor() {
+                    @Override
+                    public <Q, A> ClientCall<Q, A> interceptCall(
+                            MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                        asked.add(method.getFullMethodName());
+                        return next.newCall(method, options);
+                    }
+                };
+        try (TestMember member = TestMember.start(directory, "--bcrypt-cost=4")) {
+            Channel channel = member.channel();
+            EveryCall.of(
+                    channel,
+                    user -> ClientInterceptors.intercept(EveryCall.byToken(channel, user), noting));
+        }
+        assertThat(asked)
+                .containsExactlyInAnyOrderElementsOf(
+                        CompatibilityTest.SERVICES.stream()
+                                .flatMap(service -> service.getMethods().stream())
+                                .map(MethodDescriptor::getFullMethodName)
+                                .filter(name -> !name.startsWith("grpc."))
+                                .toList());
+    }
+
+    /** That takes seconds, in which writes go on. */
+    @Test
+    void aPasswordIsNotHashedWhereCommandsAreApplied() throws Exception {
+        try (TestMember member = TestMember.start(directory, "--bcrypt-cost=14");
+                Client client = member.client().timeout(Duration.ofSeconds(60)).build()) {
+            client.put("k", "the first is slow");
+            long longest = 0;
+            long begun = System.nanoTime();
+            var added =
+                    AuthGrpc.newFutureStub(member.channel())
+                            .userAdd(
+                                    AuthUserAddRequest.newBuilder()
+                                            .setName("ann")
+                                            .setPassword("ann")
+                                            .build());
+            while (!added.isDone()) {
+                long before = System.nanoTime();
+                client.put("k", "v");
+                longest = Math.max(longest, System.nanoTime() - before);
+            }
+            assertThat(added.get().hasHeader()).isTrue();
+            assertThat(longest).isLessThan((System.nanoTime() - begun) / 2);
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.jangada.server.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Members that may have few files open, and little memory, refuse whom they have no room for. What
@@ -56,6 +58,33 @@ final class FewFilesIT {
             CLUSTER.awaitServing(i);
         }
         HostileClientsIT.assertUnharmed(CLUSTER);
+    }
+
+    @Test
+    void whatTheHeapHasNoRoomForIsRefusedAndNothingElseIsLost() {
+        for (int i = 0; i < Cluster.MEMBERS; i++) {
+            restartWithLittle(i);
+        }
+        Client client = CLUSTER.client();
+        ByteString value = ByteString.copyFrom(new byte[1 << 18]);
+        AtomicInteger acknowledged = new AtomicInteger();
+        assertThatThrownBy(
+                        () -> {
+                            for (int i = 0; i < 1000; i++) { // twice the heap
+                                client.put(ByteString.copyFromUtf8("more/" + i), value);
+                                acknowledged.incrementAndGet();
+                            }
+                        })
+                .hasMessageContaining("database space exceeded");
+        Range all = Range.prefix("more/");
+        for (int i = 0; i < Cluster.MEMBERS; i++) {
+            assertThat(CLUSTER.client(i).get(Operation.Get.of(all).countingOnly()).count())
+                    .isEqualTo(acknowledged.get())
+                    .isGreaterThan(50);
+        }
+        HostileClientsIT.assertUnharmed(CLUSTER);
+        long deleted = client.delete(Operation.Delete.of(all)).header().revision();
+        Result.Compact _ = client.compact(deleted, true);
     }
 
     private static void write() {

@@ -9,11 +9,16 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
 /** What a client does that wants others to suffer. Each kind is done by one thread. */
 enum Harm {
@@ -82,7 +87,30 @@ enum Harm {
                     number % 2 == 0 ? "/etcdserverpb.KV/Txn" : "/jangada.peer.Peer/Frames",
                     message);
         }
+    },
+
+    /** Handshakes of TLS that go on and on, a byte at a time. */
+    SLOW_HANDSHAKES(1000, 0) {
+        @Override
+        byte[] opening(int number) {
+            return Arrays.copyOf(hello(), 20);
+        }
+
+        @Override
+        byte[] more() {
+            return text("x");
+        }
+    },
+
+    /** Handshakes for which a server makes a key and a signature, and that are left half open. */
+    HANDSHAKES(0, 20) {
+        @Override
+        byte[] opening(int number) {
+            return hello();
+        }
     };
+
+    private static final byte[] HELLO = firstOfAHandshake();
 
     private static final int OPEN_MAX = 50;
 
@@ -104,6 +132,22 @@ enum Harm {
     /** What connections that stay open say each second. */
     byte[] more() {
         return new byte[0];
+    }
+
+    private static byte[] hello() {
+        return HELLO;
+    }
+
+    private static byte[] firstOfAHandshake() {
+        try {
+            SSLEngine client = SSLContext.getDefault().createSSLEngine();
+            client.setUseClientMode(true);
+            ByteBuffer out = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+            int bytes = client.wrap(ByteBuffer.allocate(0), out).bytesProduced();
+            return Arrays.copyOf(out.array(), bytes);
+        } catch (GeneralSecurityException | SSLException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     private static byte[] text(String text) {

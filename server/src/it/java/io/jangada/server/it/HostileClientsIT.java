@@ -26,9 +26,13 @@ final class HostileClientsIT {
     @RegisterExtension static final Cluster CLUSTER = Cluster.of();
 
     @ParameterizedTest
-    @EnumSource(Harm.class)
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*HANDSHAKES")
     void othersAreServedAsFast(Harm harm) throws Exception {
-        try (Served others = new Served(CLUSTER, harm.name())) {
+        assertServedAsFast(CLUSTER, harm);
+    }
+
+    static void assertServedAsFast(Cluster cluster, Harm harm) throws Exception {
+        try (Served others = new Served(cluster, harm.name())) {
             List<String> tried = new ArrayList<>();
             boolean good = false;
             List<Long> _ = others.during(WINDOW); // slower, as everything begins
@@ -37,7 +41,7 @@ final class HostileClientsIT {
                 List<Long> attacked = new ArrayList<>();
                 for (int i = 0; i < WINDOWS; i++) {
                     quiet.addAll(others.during(WINDOW));
-                    try (Harm.Doing _ = harm.to(CLUSTER.endpoint(i % Cluster.MEMBERS))) {
+                    try (Harm.Doing _ = harm.to(cluster.endpoint(i % Cluster.MEMBERS))) {
                         attacked.addAll(others.during(WINDOW));
                     }
                     List<Long> _ = others.during(WINDOW); // what it left behind is cleared away
@@ -54,7 +58,7 @@ final class HostileClientsIT {
             System.out.println(harm + ": " + tried);
             assertThat(good).as("%s", tried).isTrue();
         }
-        assertUnharmed(CLUSTER);
+        assertUnharmed(cluster);
     }
 
     static void assertUnharmed(Cluster cluster) {

@@ -31,7 +31,7 @@ final class SecureIT {
     private static final Papers PAPERS = papers();
 
     @RegisterExtension
-    static final Cluster CLUSTER = Cluster.secure(PAPERS.strict("db"), client("root"));
+    static final Cluster CLUSTER = Cluster.secure(PAPERS.strict("db"), client(PAPERS, "root"));
 
     /** Held while a certificate and its key do not belong together, for those who start then. */
     private static final Object RENEWING = new Object();
@@ -39,7 +39,7 @@ final class SecureIT {
     @TempDir(factory = OnDisk.class)
     private static Path folder;
 
-    private static Papers papers() {
+    static Papers papers() {
         try {
             Papers papers = new Papers(OnDisk.create()).member("db").client("root", "alice", "bob");
             papers.trust("ca.crt");
@@ -49,15 +49,15 @@ final class SecureIT {
         }
     }
 
-    private static Client.Builder client(String name) {
+    static Client.Builder client(Papers papers, String name) {
         return Client.builder()
-                .authorities(PAPERS.file("trusted.crt"))
-                .certificate(PAPERS.file(name + ".crt"), PAPERS.file(name + ".key"));
+                .authorities(papers.file("trusted.crt"))
+                .certificate(papers.file(name + ".crt"), papers.file(name + ".key"));
     }
 
     private static Client anotherClient() {
         synchronized (RENEWING) {
-            return client("root").endpoints(CLUSTER.endpoints()).build();
+            return client(PAPERS, "root").endpoints(CLUSTER.endpoints()).build();
         }
     }
 

@@ -82,9 +82,11 @@ final class UsersIT {
                     .hasMessageContaining("authentication failed")
                     .hasMessageNotContaining(WRONG);
         }
+        CLUSTER.client().put("the-key", "the-value");
         for (int i = 0; i < 3; i++) {
             assertThat(JSON.get(i, "/metrics"))
                     .contains("etcd_server_has_leader")
+                    .doesNotContain("the-key", "the-value")
                     .doesNotContain(ROOTS, ANNS, WRONG, token, "$2a$");
             assertThat(CLUSTER.member(i).log())
                     .contains("INFO")
