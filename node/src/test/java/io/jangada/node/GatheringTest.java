@@ -102,6 +102,20 @@ final class GatheringTest {
     }
 
     @Test
+    void whatCameEarlyHasWaitedInVainHoweverLateItIsSeen() {
+        Gathering gathering = new Gathering();
+        long now = 0;
+        gathering.release(now, LINGER);
+        for (int i = 0; i < Gathering.IN_VAIN_MAX; i++) {
+            assertThat(gathering.room(now)).isPositive();
+            assertThat(gathering.isDue(now + LINGER, 2, now + 1)).isTrue();
+            now += LINGER;
+            gathering.release(now, LINGER);
+        }
+        assertThat(gathering.room(now)).isZero();
+    }
+
+    @Test
     void whatCannotLeaveHasNotWaitedInVain() {
         Gathering gathering = new Gathering();
         long now = 0;
