@@ -129,6 +129,8 @@ final class DemoIT {
 
     private List<String> command() {
         return List.of(
+                "env",
+                "--default-signal=HUP", // which tests under nohup would hand down as ignored
                 Jangada.launcher().toString(),
                 "demo",
                 "--port",
