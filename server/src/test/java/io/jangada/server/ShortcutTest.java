@@ -129,7 +129,7 @@ final class ShortcutTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLaterCallEndsAsTheFirstAndLeavesTheWindowAsItWas(Shape shape) {
+    void aLaterCallEndsAsTheFirstHoweverOften(Shape shape) {
         Frames.Answer first;
         try (Frames connection = new Frames(member.address())) {
             first = connection.call(frames(shape));
