@@ -182,6 +182,8 @@ class FrameReaderTest {
     @Tag("fuzz")
     void anyBytesAreFramesOrMalformed() throws Exception {
         byte[] good = batch(ALL.toArray(Frame[]::new));
+        assertThat(read(good))
+                .hasSameSizeAs(ALL); // and the classes that this loads are not counted
         long refused = 0;
         Fuzz fuzz = new Fuzz();
         while (fuzz.goesOn()) {
