@@ -43,7 +43,7 @@ final class ConfigFile {
             root = new Yaml(new LoaderOptions()).compose(reader);
         } catch (IOException | InvalidPathException unreadable) {
             throw new CannotStart("--config-file: " + file + " cannot be read", unreadable);
-        } catch (YAMLException malformed) {
+        } catch (YAMLException | NumberFormatException malformed) { // the latter of an escape
             throw new CannotStart("--config-file: " + file + " is not YAML: " + line(malformed));
         }
         SortedMap<String, String> values = new TreeMap<>();
@@ -114,7 +114,7 @@ final class ConfigFile {
         return Tag.NULL.equals(scalar.getTag()) ? "" : scalar.getValue();
     }
 
-    private static String line(YAMLException malformed) {
+    private static String line(RuntimeException malformed) {
         return String.valueOf(malformed.getMessage()).strip().replaceAll("\\s+", " ");
     }
 }
