@@ -93,7 +93,10 @@ final class StrangersIT {
                 SecureIT.client(PAPERS, "alice").endpoints(CLUSTER.endpoints()).build()) {
             List<Watcher> watchers = new ArrayList<>();
             for (int i = 0; i < Cluster.MEMBERS; i++) {
-                watchers.add(alice.at(CLUSTER.endpoint(i)).watch(Watch.of(HERS)));
+                Client there = alice.at(CLUSTER.endpoint(i));
+                // A watch goes by the rights that its member knows of; a read waits for all.
+                assertThat(there.get("alice/own")).isEmpty();
+                watchers.add(there.watch(Watch.of(HERS)));
             }
             long before = alice.txn(write).header().revision();
             for (Watcher each : watchers) {
