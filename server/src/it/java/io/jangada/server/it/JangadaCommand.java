@@ -42,6 +42,6 @@ final class JangadaCommand {
 
     private static String classPath() {
         Path target = Path.of("target").toAbsolutePath();
-        return target.resolve("server-0.4.0.jar") + ":" + target.resolve("lib") + "/*";
+        return target + "/*:" + target.resolve("lib") + "/*";
     }
 }
