@@ -35,6 +35,12 @@ public final class Database implements StateMachine<Result> {
      */
     private static final int GC_BYTES_PER_STEP = 128;
 
+    /** From this cluster version on, snapshots keep the order of the events within a revision. */
+    static final int EVENT_ORDER_CLUSTER_VERSION = 2;
+
+    /** Whether the cluster has reached that version. Owned by the apply thread. */
+    private boolean keepsEventOrder;
+
     /** Replaced when a snapshot is restored. Written by the apply thread. */
     private volatile Stores stores =
             new Stores(new Store(), new AuthStore(AuthStore.State.INITIAL));
@@ -84,6 +90,17 @@ public final class Database implements StateMachine<Result> {
         return result;
     }
 
+    /**
+     * Starts to keep the order of events in snapshots. Members that have restored a snapshot have
+     * the earlier events in key order, so all members adopt that order for them.
+     */
+    public void clusterVersionRaised(int version) {
+        if (version >= EVENT_ORDER_CLUSTER_VERSION && !keepsEventOrder) {
+            keepsEventOrder = true;
+            store().sortPastEventsByKey();
+        }
+    }
+
     /** Frees a bounded number of compacted versions; returns whether more can be freed. */
     @Override
     public boolean maintain() {
@@ -113,7 +130,7 @@ public final class Database implements StateMachine<Result> {
     @Override
     public StoreImage snapshot() {
         Stores current = stores;
-        return new StoreImage(current.store.snapshot(), current.auth.state());
+        return new StoreImage(current.store.snapshot(), current.auth.state(), keepsEventOrder);
     }
 
     @Override
@@ -124,7 +141,10 @@ public final class Database implements StateMachine<Result> {
     /** Returns a snapshot restorer. Reads and pins that began on the old store finish on it. */
     @Override
     public Loader restorer() {
-        return new StoreRestorer((store, auth) -> stores = new Stores(store, auth));
+        return new StoreRestorer((store, auth, hasEventOrders) -> {
+            stores = new Stores(store, auth);
+            keepsEventOrder |= hasEventOrders;
+        });
     }
 
     /**

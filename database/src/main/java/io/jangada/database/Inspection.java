@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -19,12 +20,18 @@ public final class Inspection {
     private long revision;
     private long compactRevision;
     private long keys;
+    private int clusterVersion = 1;
     private boolean live;
     private @Nullable Key key;
 
     private final StoreSnapshotReader reader =
             new StoreSnapshotReader(
                     new StoreSnapshotReader.Sink() {
+                        @Override
+                        public void eventOrder(EventOrder order) {
+                            clusterVersion = Database.EVENT_ORDER_CLUSTER_VERSION;
+                        }
+
                         @Override
                         public void auth(AuthStore.State state) {}
 
@@ -79,6 +86,11 @@ public final class Inspection {
     /** The store's compact revision when the snapshot was taken; -1 if it was never compacted. */
     public long compactRevision() {
         return compactRevision;
+    }
+
+    /** The lowest cluster version that can read the snapshot; valid after {@link #end}. */
+    public int clusterVersion() {
+        return clusterVersion;
     }
 
     /** The number of keys that exist at {@link #revision}; valid after {@link #end}. */

@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -37,6 +38,11 @@ public final class RaisedImage implements Image {
         this.reader =
                 new StoreSnapshotReader(
                         new StoreSnapshotReader.Sink() {
+                            @Override
+                            public void eventOrder(EventOrder order) {
+                                // The new compact revision has no events.
+                            }
+
                             @Override
                             public void auth(AuthStore.State state) {
                                 writer.auth(state);

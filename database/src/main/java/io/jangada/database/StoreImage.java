@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -32,6 +33,7 @@ public final class StoreImage implements Image {
     private final AuthStore.State auth;
     private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
     private final Iterator<Lease> leases;
+    private final boolean withEventOrders;
     private boolean headerWritten;
     private boolean ended;
 
@@ -40,7 +42,8 @@ public final class StoreImage implements Image {
 
     private int returnedBytes;
 
-    StoreImage(io.jangada.kv.Image store, AuthStore.State auth) {
+    StoreImage(io.jangada.kv.Image store, AuthStore.State auth, boolean withEventOrders) {
+        this.withEventOrders = withEventOrders;
         this.store = store;
         this.auth = auth;
         this.leases = store.leases().iterator();
@@ -48,7 +51,7 @@ public final class StoreImage implements Image {
 
     /** Returns a new reader of the same snapshot, from its start. Closing either closes both. */
     public StoreImage reopen() {
-        return new StoreImage(store.reopen(), auth);
+        return new StoreImage(store.reopen(), auth, withEventOrders);
     }
 
     /**
@@ -123,6 +126,16 @@ public final class StoreImage implements Image {
     }
 
     private Bytes encodeMore() {
+        while (withEventOrders && !headerWritten) {
+            EventOrder order = store.nextEventOrder();
+            if (order == null) {
+                break;
+            }
+            writer.eventOrder(order);
+            if (writer.size() >= PIECE_BYTES) {
+                return writer.drain();
+            }
+        }
         if (!headerWritten) {
             headerWritten = true;
             writer.auth(auth);

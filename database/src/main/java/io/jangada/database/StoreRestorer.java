@@ -1,6 +1,7 @@
 package io.jangada.database;
 
 import io.jangada.kv.Assembly;
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Store;
@@ -10,6 +11,9 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Restores a store from the bytes of a {@link StoreImage}, record by record. It accepts only
  * canonical input, so a snapshot of the restored store has the same bytes.
@@ -18,11 +22,12 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     /** Receives the restored state. */
     interface Callback {
-        void restored(Store store, AuthStore auth);
+        void restored(Store store, AuthStore auth, boolean hasEventOrders);
     }
 
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
+    private final List<EventOrder> eventOrders = new ArrayList<>();
     private AuthStore.State auth = AuthStore.State.INITIAL;
     private @Nullable Assembly assembly;
 
@@ -36,6 +41,11 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     }
 
     @Override
+    public void eventOrder(EventOrder order) {
+        eventOrders.add(order);
+    }
+
+    @Override
     public void auth(AuthStore.State state) {
         auth = state;
     }
@@ -45,6 +55,7 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         Assembly started = new Assembly(header.revision(), header.compactRevision(), header.full());
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());
+        eventOrders.forEach(started::add);
         assembly = started;
     }
 
@@ -61,7 +72,7 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     @Override
     public void end() {
         reader.end();
-        callback.restored(requireAssembly().end(), new AuthStore(auth));
+        callback.restored(requireAssembly().end(), new AuthStore(auth), !eventOrders.isEmpty());
     }
 
     private Assembly requireAssembly() {

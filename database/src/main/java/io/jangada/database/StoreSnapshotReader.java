@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -10,6 +11,8 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Parses the records that {@link StoreSnapshotWriter} writes, from pieces that may end at any byte.
@@ -18,10 +21,12 @@ import java.nio.ByteBuffer;
 final class StoreSnapshotReader {
 
     /**
-     * Receives the records in order: users and roles if present, the header, the leases, the
-     * versions.
+     * Receives the records in order: the event orders, users and roles if present, the header, the
+     * leases, the versions.
      */
     interface Sink {
+        void eventOrder(EventOrder order);
+
         void auth(AuthStore.State state);
 
         void header(StoreSnapshotHeader header);
@@ -77,10 +82,11 @@ final class StoreSnapshotReader {
         if (ended) {
             throw from.malformed("a record follows the end marker");
         }
-        if (!headerRead
-                && !authRead
-                && bytes.hasRemaining()
-                && bytes.get(0) == StoreSnapshotWriter.AUTH) {
+        int preamble = !headerRead && !authRead && bytes.hasRemaining() ? bytes.get(0) : 0;
+        if (preamble == StoreSnapshotWriter.EVENT_ORDER) {
+            from.oneByte();
+            sink.eventOrder(readEventOrder(from));
+        } else if (preamble == StoreSnapshotWriter.AUTH) {
             from.oneByte();
             authRead = true;
             sink.auth(AuthCodec.readState(from));
@@ -96,6 +102,16 @@ final class StoreSnapshotReader {
             ended = true;
         }
         from.requireEnd();
+    }
+
+    private static EventOrder readEventOrder(FieldDecoder from) {
+        long revision = from.signed();
+        int count = from.count();
+        List<Integer> ranks = new ArrayList<>();
+        while (ranks.size() < count) {
+            ranks.add(Math.clamp(from.unsigned(), -1, count));
+        }
+        return new EventOrder(revision, ranks);
     }
 
     private void readHeader(FieldDecoder from) {

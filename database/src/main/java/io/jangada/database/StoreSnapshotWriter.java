@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -22,6 +23,9 @@ final class StoreSnapshotWriter {
     /** The first byte of the auth record, which distinguishes it from a header and its version. */
     static final int AUTH = 3;
 
+    /** The first byte of an event order record. Version 0.4.0 cannot read these. */
+    static final int EVENT_ORDER = 4;
+
     static final int FULL = 1;
     static final int DELETION = 1;
     static final int SAME_KEY = 2;
@@ -31,7 +35,17 @@ final class StoreSnapshotWriter {
     private boolean live;
     private long keys;
 
-    /** Writes the auth record, unless users and roles were never changed. Must be called first. */
+    /** Event orders precede all other records. */
+    void eventOrder(EventOrder order) {
+        int start = to.beginRecord();
+        to.oneByte(EVENT_ORDER);
+        to.signed(order.revision());
+        to.unsigned(order.ranks().size());
+        order.ranks().forEach(to::unsigned);
+        to.endRecord(start);
+    }
+
+    /** Writes the auth record before the header, unless users and roles were never changed. */
     void auth(AuthStore.State state) {
         if (!state.equals(AuthStore.State.INITIAL)) {
             int start = to.beginRecord();

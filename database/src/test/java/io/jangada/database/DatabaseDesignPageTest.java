@@ -91,7 +91,18 @@ final class DatabaseDesignPageTest {
                                 "header with lease fields"),
                         List.of(
                                 snapshotVersionAfter(Commands.encode(new AuthCommand.AddRole("r"))),
-                                "auth record, followed by a header of version 1 or 2"));
+                                "auth record, followed by a header of version 1 or 2"),
+                        List.of(
+                                snapshotVersionAfter(
+                                        Commands.encode(
+                                                new Txn(
+                                                        List.of(),
+                                                        List.of(
+                                                                Put.of(Key.of("z"), Value.EMPTY),
+                                                                PUT),
+                                                        List.of()),
+                                                QUOTA)),
+                                "event order records, followed by a snapshot of version 1 to 3"));
     }
 
     private static List<String> tags(Object command, Bytes entry) {
@@ -101,6 +112,7 @@ final class DatabaseDesignPageTest {
 
     private static String snapshotVersionAfter(Bytes entry) {
         Database database = new Database();
+        database.clusterVersionRaised(2);
         Result _ = database.apply(1, entry);
         try (StoreImage snapshot = database.snapshot()) {
             return "" + Objects.requireNonNull(snapshot.next()).at(Integer.BYTES);

@@ -23,6 +23,7 @@ public final class Assembly {
     private long leaseKeeper;
     private long leaseGrants;
     private final List<KeyValue> versions = new ArrayList<>();
+    private final List<EventOrder> eventOrders = new ArrayList<>();
     private @Nullable KeyValue last;
 
     /**
@@ -91,6 +92,18 @@ public final class Assembly {
         versions.add(version);
     }
 
+    /**
+     * Adds the order of the events in one revision, at any time before {@link #end}. Orders come in
+     * ascending order of revision. A revision without one has its events in key order.
+     */
+    public void add(EventOrder order) {
+        check(order.revision() >= compactRevision, "a compacted revision has an event order");
+        check(
+                eventOrders.isEmpty() || order.revision() > eventOrders.getLast().revision(),
+                "event orders are out of order");
+        eventOrders.add(order);
+    }
+
     /** Checks that the lease of a live key exists. */
     private void checkLease(@Nullable KeyValue newest) {
         long lease = newest == null ? 0 : newest.lease();
@@ -140,12 +153,30 @@ public final class Assembly {
         checkLease(last);
         versions.sort(Comparator.comparingLong(KeyValue::modRevision));
         checkRevisions();
+        restoreEventOrders();
         return new Store(
                 new LeaseTable.Snapshot(leaseKeeper, leaseGrants, leases),
                 versions,
                 revision,
                 compactRevision,
                 full);
+    }
+
+    /** The sort by revision was stable, so the versions of each revision are in key order. */
+    private void restoreEventOrders() {
+        int end = 0;
+        for (EventOrder order : eventOrders) {
+            int start = end;
+            while (start < versions.size()
+                    && versions.get(start).modRevision() < order.revision()) {
+                start++;
+            }
+            end = start;
+            while (end < versions.size() && versions.get(end).modRevision() == order.revision()) {
+                end++;
+            }
+            order.rearrange(versions.subList(start, end));
+        }
     }
 
     /**

@@ -27,6 +27,10 @@ public final class Store {
     private volatile long published = 1;
 
     private volatile long compacted = -1;
+
+    /** The events of each revision up to this one are in key order, later ones in write order. */
+    private volatile long keyOrderUntil;
+
     private volatile long bytes;
     private volatile long keys;
 
@@ -336,9 +340,18 @@ public final class Store {
         pins.release(pin.revision());
     }
 
-    /** The changes from {@code revision} on. The caller must have pinned it. */
-    ChangeLog.Cursor changes(long revision) {
-        return writer.changes(revision);
+    /** The events from {@code revision} on. The caller must have pinned it. */
+    EventCursor changes(long revision) {
+        return new EventCursor(writer.changes(revision), () -> keyOrderUntil);
+    }
+
+    /**
+     * Puts the events within each revision so far into key order, in constant time; later revisions
+     * keep their write order. Stores that were restored without their {@link EventOrder}s then
+     * agree with those that were not. Only the writer may call this, between commands.
+     */
+    public void sortPastEventsByKey() {
+        keyOrderUntil = published;
     }
 
     /**
@@ -361,7 +374,14 @@ public final class Store {
     public Image snapshot() {
         // The floor is never above the compact revision, so pinning that always succeeds.
         Pin pin = requireNonNull(tryPin(compacted));
-        return new Image(pin, keyIndex, published, quotaAlarm.isFull(), leases.snapshot());
+        long sortedUntil = keyOrderUntil;
+        return new Image(
+                pin,
+                keyIndex,
+                () -> new EventCursor(writer.changes(pin.revision()), () -> sortedUntil),
+                published,
+                quotaAlarm.isFull(),
+                leases.snapshot());
     }
 
     /**

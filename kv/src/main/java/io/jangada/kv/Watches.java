@@ -70,7 +70,7 @@ public final class Watches {
      */
     private Pin syncedPin;
 
-    private ChangeLog.Cursor cursor;
+    private EventCursor cursor;
 
     /** The number of watchers, synced or not. */
     private int watcherCount;
@@ -343,7 +343,7 @@ public final class Watches {
 
     private void dispatchUnsynced(CatchUpPosition from, List<Watcher> watchers, Pin pin) {
         List<Event> events = new ArrayList<>();
-        ChangeLog.Cursor past = store.changes(from.next());
+        EventCursor past = store.changes(from.next());
         long until = deliveredRevision;
         long reached = from.next();
         KeyValue change = past.peek();
