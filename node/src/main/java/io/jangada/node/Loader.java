@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.raft.Bytes;
@@ -57,12 +58,15 @@ public interface Loader {
 
     /**
      * Returns a restorer for the content of a member's snapshot file. It skips the member's own
-     * header (the deduplication table and the snapshot counters) and passes the rest to {@code
-     * machine}.
+     * header (such as the deduplication table and the cluster version) and passes the rest to
+     * {@code machine}.
      */
     static Loader ofMember(Loader machine) {
         return SnapshotEnvelope.unwrap(
-                machine, new SnapshotTrigger(SnapshotPolicy.DEFAULT), _ -> {});
+                machine,
+                new SnapshotTrigger(SnapshotPolicy.DEFAULT),
+                new NodeState(VersionSupport.DEFAULT),
+                _ -> {});
     }
 
     /**

@@ -34,7 +34,13 @@ public final class LocalNetwork {
 
         @Override
         public void start(Receiver receiver) {
-            receivers.put(self, receiver);
+            synchronized (receivers) {
+                receivers.forEach((peer, other) -> {
+                    other.advertised(self, receiver.versionSupport());
+                    receiver.advertised(peer, other.versionSupport());
+                });
+                receivers.put(self, receiver);
+            }
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.SlowDiskDetector;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -69,7 +71,7 @@ public final class Member<R> {
     private final Driver<R> driver;
     private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
-    private final StartupGate startupGate = new StartupGate();
+    private final StartupGate startupGate;
 
     /**
      * Assembles a member from the state that {@code storage} recovered. It does not start {@code
@@ -85,11 +87,38 @@ public final class Member<R> {
             Stop stop,
             Wakes wakes,
             Instruments instruments) {
+        this(
+                config,
+                storage,
+                machine,
+                transport,
+                clock,
+                chance,
+                stop,
+                wakes,
+                instruments,
+                VersionSupport.DEFAULT);
+    }
+
+    /** Assembles a member that supports and allows the given cluster versions. */
+    public Member(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Wakes wakes,
+            Instruments instruments,
+            VersionSupport versions) {
+        NodeState state = new NodeState(versions);
         this.config = config;
         this.clock = clock;
         this.wakes = wakes;
         this.journal = storage.journal();
         this.inbox = inbox(config, wakes.driver());
+        inbox.publishVersions(versions, state::clusterVersion);
         this.proposals = new PendingProposals<>(config.proposalsMax(), config.proposalBytesMax());
         this.reads = new PendingReads(config.readsMax());
         long boot = chance.bits();
@@ -102,6 +131,7 @@ public final class Member<R> {
                         boot,
                         inbox,
                         new SnapshotTrigger(config.snapshots()),
+                        state,
                         wakes.apply());
         Snapshot snapshot = recoveredSnapshot(storage);
         Start start = recoveredState(storage, snapshot, chance);
@@ -140,6 +170,7 @@ public final class Member<R> {
                                 snapshot,
                                 slowDisk,
                                 stop));
+        this.startupGate = new StartupGate(driver.versions().settled());
     }
 
     private static DriverInbox inbox(Config config, Runnable wake) {
@@ -293,6 +324,21 @@ public final class Member<R> {
     /** See {@link Node#members}. */
     public Members members() {
         return driver.members();
+    }
+
+    /** See {@link Node#clusterVersion}. */
+    public int clusterVersion() {
+        return applier.state().clusterVersion();
+    }
+
+    /** See {@link Node#memberVersions}. */
+    public SortedMap<ServerId, VersionSupport> memberVersions() {
+        return driver.versions().advertisedBy(members());
+    }
+
+    /** See {@link Node#isRemoved}. */
+    public boolean isRemoved(ServerId id) {
+        return inbox.isRemoved(id) && !members().all().contains(id);
     }
 
     /** See {@link Node#transferLeadership}. */

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -132,6 +133,21 @@ public final class Node<R> implements AutoCloseable {
             Function<Identity, Transport> network,
             Stop stop)
             throws IOException {
+        return open(directory, config, machine, network, stop, VersionSupport.DEFAULT);
+    }
+
+    /**
+     * Like {@link #open(Path, Config, StateMachine, Function, Stop)}, for a member that lets the
+     * {@linkplain ClusterVersion cluster version} rise as far as {@code versions} allows.
+     */
+    public static <R> Node<R> open(
+            Path directory,
+            Config config,
+            StateMachine<R> machine,
+            Function<Identity, Transport> network,
+            Stop stop,
+            VersionSupport versions)
+            throws IOException {
         Members members = config.members();
         Identity identity =
                 Identity.expected(
@@ -148,7 +164,15 @@ public final class Node<R> implements AutoCloseable {
                     storage.journal().close();
                     throw failure;
                 }
-                yield start(config, storage, machine, transport, System::nanoTime, stop);
+                yield start(
+                        config,
+                        storage,
+                        machine,
+                        transport,
+                        System::nanoTime,
+                        stop,
+                        _ -> "",
+                        versions);
             }
         };
     }
@@ -181,6 +205,23 @@ public final class Node<R> implements AutoCloseable {
             Clock clock,
             Stop stop,
             Function<ServerId, String> names) {
+        return start(
+                config, storage, machine, transport, clock, stop, names, VersionSupport.DEFAULT);
+    }
+
+    /**
+     * Starts a member that lets the {@linkplain ClusterVersion cluster version} rise as far as
+     * {@code versions} allows. The other overloads hold it at {@link ClusterVersion#INITIAL}.
+     */
+    public static <R> Node<R> start(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Stop stop,
+            Function<ServerId, String> names,
+            VersionSupport versions) {
         WakeSignal logSignal = new WakeSignal();
         AsyncLogger log = new AsyncLogger(LOG::log, logSignal);
         RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
@@ -201,7 +242,8 @@ public final class Node<R> implements AutoCloseable {
                         Chance.system(),
                         stop,
                         new Member.Wakes(driver, apply, snapshot, lane -> raise(disk, lane)),
-                        new Member.Instruments(Probes.NONE, events));
+                        new Member.Instruments(Probes.NONE, events),
+                        versions);
         PartThreads threads = new PartThreads("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->
                 threads.start(
@@ -328,6 +370,31 @@ public final class Node<R> implements AutoCloseable {
      */
     public Members members() {
         return member.members();
+    }
+
+    /**
+     * Returns the {@linkplain ClusterVersion cluster version} that this member has applied. After a
+     * start it is {@link ClusterVersion#INITIAL} until the member has restored its snapshot or
+     * replayed its log; see {@link #hasCaughtUp}. Commands of this version may be proposed.
+     */
+    public int clusterVersion() {
+        return member.clusterVersion();
+    }
+
+    /**
+     * Returns the release and the cluster versions of each member, this one included, as it last
+     * advertised them. A member that has not connected since this one started is absent.
+     */
+    public SortedMap<ServerId, VersionSupport> memberVersions() {
+        return member.memberVersions();
+    }
+
+    /**
+     * Returns whether this member knows that the cluster has removed {@code id}. From cluster
+     * version 2 on, the cluster keeps the last 16,384 removed ids and refuses to add them again.
+     */
+    public boolean isRemoved(ServerId id) {
+        return member.isRemoved(id);
     }
 
     /**

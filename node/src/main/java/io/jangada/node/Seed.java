@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.apply.DeduplicationTable;
+import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.storage.Disk;
@@ -40,11 +41,26 @@ public final class Seed {
      */
     public static void bootstrap(Disk disk, Identity identity, Members members, Image state)
             throws IOException {
+        bootstrap(disk, identity, members, state, ClusterVersion.INITIAL);
+    }
+
+    /**
+     * Like {@link #bootstrap(Disk, Identity, Members, Image)}, for a cluster that starts at {@code
+     * clusterVersion}. Use it when {@code state} is in a format of that version.
+     *
+     * @param clusterVersion from {@link ClusterVersion#INITIAL} to {@link ClusterVersion#LATEST},
+     *     and the same for all members
+     * @throws IllegalArgumentException if the version is outside that range
+     */
+    public static void bootstrap(
+            Disk disk, Identity identity, Members members, Image state, int clusterVersion)
+            throws IOException {
         boolean singleMember = members.all().size() == 1;
         try (Image snapshot =
                 SnapshotEnvelope.wrap(
                         new SnapshotTrigger(SnapshotPolicy.DEFAULT),
                         new DeduplicationTable(),
+                        NodeState.startingAt(clusterVersion, members),
                         state)) {
             switch (Recovery.open(disk, identity, singleMember, Limits.DEFAULT)) {
                 case Opening.Refused(String reason) -> throw new IOException(reason);

@@ -69,6 +69,14 @@ public interface StateMachine<R> {
     }
 
     /**
+     * Called when the {@linkplain ClusterVersion cluster version} rises: between two commands, at
+     * the same log position on every member. It is also called after {@link Loader#end}, with the
+     * snapshot's version, unless that is {@link ClusterVersion#INITIAL}. From this call on, the
+     * state machine may use the behavior and the snapshot format of {@code version}.
+     */
+    default void clusterVersionRaised(int version) {}
+
+    /**
      * Does a small, bounded piece of background work, such as freeing memory. The apply thread
      * calls this between batches of commands, and about twice a second while the member is idle.
      * Members call it at different times, so it must not change the replicated state.

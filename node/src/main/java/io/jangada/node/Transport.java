@@ -103,6 +103,38 @@ public interface Transport extends AutoCloseable {
             return 0;
         }
 
+        /** Returns the versions that the transport advertises to each peer before any frame. */
+        default VersionSupport versionSupport() {
+            return VersionSupport.DEFAULT;
+        }
+
+        /** Returns the cluster version that this member has applied. */
+        default int clusterVersion() {
+            return ClusterVersion.INITIAL;
+        }
+
+        /**
+         * Reports the {@link #versionSupport} of a peer. Call it for each new connection that
+         * carries the peer's control messages, after the last frame of the previous one and before
+         * its first. If a transport never calls it, the version of a cluster with several members
+         * does not rise.
+         */
+        default void advertised(ServerId peer, VersionSupport support) {}
+
+        /**
+         * Reports that a peer has applied a cluster version that this member does not support. The
+         * member stops with this reason.
+         */
+        default void versionUnsupported(String reason) {}
+
+        /**
+         * Returns whether this member knows that the cluster has removed {@code peer}. The
+         * transport refuses such a peer.
+         */
+        default boolean isRemoved(ServerId peer) {
+            return false;
+        }
+
         /**
          * Reports that a connection to {@code peer} broke, so that sent frames, including forwarded
          * proposals, may be lost. Do not call it for the snapshot connection: chunks are requested

@@ -33,6 +33,14 @@ public final class Counter implements StateMachine<Long> {
         StateMachine.super.applyWithoutResult(index, command);
     }
 
+    /** The arguments of {@link #clusterVersionRaised}. */
+    public final List<Integer> versions = new ArrayList<>();
+
+    @Override
+    public void clusterVersionRaised(int version) {
+        versions.add(version);
+    }
+
     public int backgroundSteps;
 
     @Override

@@ -80,7 +80,16 @@ public final class VirtualCluster {
                             new SeededRandomSource(),
                             new CollectingStop(fatal, removed),
                             new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
-                            Member.Instruments.NONE);
+                            Member.Instruments.NONE,
+                            versions.getOrDefault(id, VersionSupport.DEFAULT));
+            if (!versions.isEmpty()) {
+                running.values().forEach(this::exchangeVersions);
+            }
+        }
+
+        private void exchangeVersions(VirtualMember peer) {
+            peer.member.receiver().advertised(id, member.receiver().versionSupport());
+            member.receiver().advertised(peer.id, peer.member.receiver().versionSupport());
         }
 
         boolean turn() {
@@ -253,6 +262,9 @@ public final class VirtualCluster {
 
     /** An action for each member that runs once, right after that member next reads its clock. */
     final TreeMap<ServerId, Runnable> afterClock = new TreeMap<>();
+
+    /** The versions of members that start from now on. While it is empty, none are advertised. */
+    final TreeMap<ServerId, VersionSupport> versions = new TreeMap<>();
 
     /** Leadership priorities; 0 for an absent member. */
     final TreeMap<ServerId, Integer> priorities = new TreeMap<>();

@@ -63,6 +63,11 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     }
 
     @Override
+    public void clusterVersionRaised(int version) {
+        machine.clusterVersionRaised(version);
+    }
+
+    @Override
     public boolean maintain() {
         return machine.maintain();
     }

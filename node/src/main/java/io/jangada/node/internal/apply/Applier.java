@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Loader;
@@ -15,6 +16,7 @@ import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,7 @@ public final class Applier<R> implements Part {
     private final long boot;
     private final DriverInbox inbox;
     private final Runnable wake;
+    private final NodeState state;
     private DeduplicationTable deduplication = new DeduplicationTable();
     private final PriorityQueue<WaitingRead> waitingReads =
             new PriorityQueue<>(Comparator.comparingLong(WaitingRead::readIndex));
@@ -107,7 +110,9 @@ public final class Applier<R> implements Part {
             long boot,
             DriverInbox inbox,
             SnapshotTrigger snapshotTrigger,
+            NodeState state,
             Runnable wake) {
+        this.state = state;
         this.machine = machine;
         this.proposals = proposals;
         this.reads = reads;
@@ -173,6 +178,10 @@ public final class Applier<R> implements Part {
             incomingReads.add(new WaitingRead(readIndex, batch));
         }
         wake.run();
+    }
+
+    public NodeState state() {
+        return state;
     }
 
     public long lastApplied() {
@@ -242,6 +251,9 @@ public final class Applier<R> implements Part {
     }
 
     private static String describe(Throwable thrown) {
+        if (thrown instanceof UnsupportedVersionException) {
+            return String.valueOf(thrown.getMessage());
+        }
         return thrown instanceof OutOfMemoryError ? "out of memory" : thrown.toString();
     }
 
@@ -262,7 +274,10 @@ public final class Applier<R> implements Part {
         if (restorer == null) {
             restorer =
                     SnapshotEnvelope.unwrap(
-                            machine.restorer(), snapshotTrigger, table -> deduplication = table);
+                            machine.restorer(),
+                            snapshotTrigger,
+                            state,
+                            table -> deduplication = table);
         }
         Bytes chunk = chunks.poll();
         if (chunk != null) {
@@ -275,6 +290,10 @@ public final class Applier<R> implements Part {
         restorer.end();
         restorer = null;
         deduplication.onConfiguration(chunks.snapshot().members());
+        state.onConfiguration(chunks.snapshot().members());
+        if (state.clusterVersion() > ClusterVersion.INITIAL) {
+            machine.clusterVersionRaised(state.clusterVersion());
+        }
         queue.remove();
         // The snapshot may contain proposals of this member. They were applied, but their results
         // are unknown here.
@@ -312,7 +331,8 @@ public final class Applier<R> implements Part {
                         lastApplied,
                         image == null
                                 ? null
-                                : SnapshotEnvelope.wrap(snapshotTrigger, deduplication, image)));
+                                : SnapshotEnvelope.wrap(
+                                        snapshotTrigger, deduplication, state, image)));
     }
 
     /**
@@ -380,8 +400,16 @@ public final class Applier<R> implements Part {
     private void apply(long index, Payload payload, List<Completion<R>> completions) {
         switch (payload.kind()) {
             case NO_OP -> {}
-            case CONFIGURATION -> deduplication.onConfiguration(Payload.members(payload.bytes()));
+            case CONFIGURATION -> {
+                Members configuration = Payload.members(payload.bytes());
+                deduplication.onConfiguration(configuration);
+                state.onConfiguration(configuration);
+            }
             case COMMAND -> {
+                if (NodeCommand.isNodeCommand(payload)) {
+                    applyNodeCommand(NodeCommand.of(payload));
+                    return;
+                }
                 ProposalId id = ProposalId.of(payload);
                 if (!deduplication.admit(id)) {
                     countDuplicate();
@@ -398,6 +426,14 @@ public final class Applier<R> implements Part {
                             new Completion<>(pending, new Outcome.Applied<>(index, result)));
                 }
             }
+        }
+    }
+
+    private void applyNodeCommand(NodeCommand command) {
+        int before = state.clusterVersion();
+        state.apply(command, deduplication);
+        if (state.clusterVersion() > before) {
+            machine.clusterVersionRaised(state.clusterVersion());
         }
     }
 

@@ -97,6 +97,11 @@ public final class DeduplicationTable {
         return known == null ? 0 : known.sequence;
     }
 
+    /** The members that have a boot in the table, in ascending order. */
+    List<ServerId> members() {
+        return bootStates.keySet().stream().map(Boot::member).distinct().toList();
+    }
+
     int size() {
         return bootStates.size();
     }

@@ -1,52 +1,161 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Wraps a state machine's snapshot with the member's own replicated state. The header holds a
- * version byte (1), the bytes and the entries applied since the last snapshot point (8 bytes each,
- * big-endian), and the deduplication table as {@link DeduplicationTable#encode} writes it.
+ * Wraps a state machine's snapshot with the member's own replicated state: the snapshot counters,
+ * the deduplication table and the {@link NodeState}. The header has format 1, which release 0.4.0
+ * reads, at {@link ClusterVersion#INITIAL}, and format 2 above it. {@code node/DESIGN.md} describes
+ * both.
  */
 public final class SnapshotEnvelope {
-    private static final int VERSION = 1;
-    private static final int FIXED_HEADER_BYTES = 17;
+    private static final byte PLAIN_FORMAT = 1;
+    private static final byte SECTIONED_FORMAT = 2;
+    private static final int COUNTER_BYTES = 2 * Long.BYTES;
+    private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
+    private static final int DEDUPLICATION_SECTION = 1;
 
     private SnapshotEnvelope() {}
 
     public static Image wrap(
-            SnapshotTrigger trigger, DeduplicationTable deduplication, Image machine) {
+            SnapshotTrigger trigger,
+            DeduplicationTable deduplication,
+            NodeState state,
+            Image machine) {
         Bytes table = deduplication.encode();
-        ByteBuffer header = ByteBuffer.allocate(FIXED_HEADER_BYTES + table.size());
-        header.put((byte) VERSION).putLong(trigger.bytes()).putLong(trigger.entries());
+        Bytes header =
+                state.clusterVersion() == ClusterVersion.INITIAL
+                        ? plainHeader(trigger, table)
+                        : sectionedHeader(trigger, table, state);
+        return Image.withHeader(header, machine);
+    }
+
+    private static Bytes plainHeader(SnapshotTrigger trigger, Bytes table) {
+        ByteBuffer header = ByteBuffer.allocate(1 + COUNTER_BYTES + table.size());
+        header.put(PLAIN_FORMAT).putLong(trigger.bytes()).putLong(trigger.entries());
         table.writeTo(header);
-        return Image.withHeader(Bytes.owned(header.array()), machine);
+        return Bytes.owned(header.array());
+    }
+
+    private static Bytes sectionedHeader(SnapshotTrigger trigger, Bytes table, NodeState state) {
+        SortedMap<Integer, Bytes> sections = state.sections();
+        sections.put(DEDUPLICATION_SECTION, table);
+        int sectionBytes =
+                sections.values().stream()
+                        .mapToInt(each -> SECTION_HEADER_BYTES + each.size())
+                        .sum();
+        ByteBuffer header = ByteBuffer.allocate(1 + Integer.BYTES + COUNTER_BYTES + sectionBytes);
+        header.put(SECTIONED_FORMAT).putInt(state.clusterVersion());
+        header.putLong(trigger.bytes()).putLong(trigger.entries());
+        sections.forEach(
+                (tag, content) -> content.writeTo(header.putInt(tag).putInt(content.size())));
+        return Bytes.owned(header.array());
     }
 
     /**
-     * Returns a restorer that reads the header and passes the rest to {@code machine}. The trigger
-     * and the table are restored just before the state machine switches to its new state.
+     * Returns a restorer that reads the header and passes the rest to {@code machine}. The trigger,
+     * the table and the state are restored just before the state machine switches to its new state.
      */
     public static Loader unwrap(
-            Loader machine, SnapshotTrigger trigger, Consumer<DeduplicationTable> onTable) {
-        return Loader.withHeader(
-                header -> {
-                    ByteBuffer fields = header.buffer();
-                    if (header.size() < FIXED_HEADER_BYTES || fields.get() != VERSION) {
-                        throw new IllegalArgumentException(
-                                "the snapshot header is truncated or has an unknown version");
-                    }
-                    long bytes = fields.getLong();
-                    long entries = fields.getLong();
-                    onTable.accept(
-                            DeduplicationTable.decode(
-                                    header.slice(FIXED_HEADER_BYTES, header.size())));
-                    trigger.restore(bytes, entries);
-                },
-                machine);
+            Loader machine,
+            SnapshotTrigger trigger,
+            NodeState state,
+            Consumer<DeduplicationTable> onTable) {
+        return new VersionCheck(
+                state,
+                Loader.withHeader(header -> restore(header, trigger, state, onTable), machine));
+    }
+
+    private static void restore(
+            Bytes header,
+            SnapshotTrigger trigger,
+            NodeState state,
+            Consumer<DeduplicationTable> onTable) {
+        ByteBuffer fields = header.buffer();
+        byte format = header.isEmpty() ? 0 : fields.get();
+        boolean sectioned = format == SECTIONED_FORMAT;
+        int fixedBytes = 1 + (sectioned ? Integer.BYTES : 0) + COUNTER_BYTES;
+        check(
+                (sectioned || format == PLAIN_FORMAT) && header.size() >= fixedBytes,
+                "is truncated or has an unknown version");
+        int clusterVersion = sectioned ? fields.getInt() : ClusterVersion.INITIAL;
+        check(
+                !sectioned || clusterVersion > ClusterVersion.INITIAL,
+                "has the invalid cluster version " + clusterVersion);
+        long bytes = fields.getLong();
+        long entries = fields.getLong();
+        Bytes rest = header.slice(fixedBytes, header.size());
+        SortedMap<Integer, Bytes> sections = sectioned ? readSections(rest) : new TreeMap<>();
+        Bytes table = sectioned ? sections.getOrDefault(DEDUPLICATION_SECTION, Bytes.EMPTY) : rest;
+        sections.remove(DEDUPLICATION_SECTION);
+        onTable.accept(DeduplicationTable.decode(table));
+        state.restore(clusterVersion, sections);
+        trigger.restore(bytes, entries);
+    }
+
+    private static SortedMap<Integer, Bytes> readSections(Bytes all) {
+        SortedMap<Integer, Bytes> sections = new TreeMap<>();
+        Bytes rest = all;
+        while (!rest.isEmpty()) {
+            check(rest.size() >= SECTION_HEADER_BYTES, "ends inside a section");
+            ByteBuffer fields = rest.buffer();
+            int tag = fields.getInt();
+            int length = fields.getInt();
+            check(length >= 0 && length <= fields.remaining(), "ends inside section " + tag);
+            int end = SECTION_HEADER_BYTES + length;
+            check(
+                    sections.put(tag, rest.slice(SECTION_HEADER_BYTES, end)) == null,
+                    "has section " + tag + " twice");
+            rest = rest.slice(end, rest.size());
+        }
+        return sections;
+    }
+
+    private static void check(boolean holds, String what) {
+        if (!holds) {
+            throw new IllegalArgumentException("the snapshot header " + what);
+        }
+    }
+
+    /**
+     * Refuses a snapshot of an unsupported cluster version at its first bytes, before the state
+     * machine can fail on a format that it does not know. Every format from 2 on starts alike.
+     */
+    private static final class VersionCheck implements Loader {
+        private static final int FORMAT_OFFSET = Integer.BYTES;
+        private static final int VERSION_OFFSET = FORMAT_OFFSET + 1;
+
+        private final ByteBuffer start = ByteBuffer.allocate(VERSION_OFFSET + Integer.BYTES);
+        private final NodeState state;
+        private final Loader next;
+
+        VersionCheck(NodeState state, Loader next) {
+            this.state = state;
+            this.next = next;
+        }
+
+        @Override
+        public void take(Bytes chunk) {
+            if (start.hasRemaining()) {
+                chunk.slice(0, Math.min(chunk.size(), start.remaining())).writeTo(start);
+                if (!start.hasRemaining() && start.get(FORMAT_OFFSET) >= SECTIONED_FORMAT) {
+                    state.requireSupported(start.getInt(VERSION_OFFSET));
+                }
+            }
+            next.take(chunk);
+        }
+
+        @Override
+        public void end() {
+            next.end();
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.jangada.node.Replay;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.NodeCommand;
 import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -30,7 +31,9 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
 
@@ -73,6 +76,12 @@ public final class Driver<R> implements Part {
     private final ProposalBatcher batcher = new ProposalBatcher();
     private final MembershipChanges membershipChanges;
     private final MembershipTracker membership;
+    private final RemovedMemberGuard removedMembers;
+    private final VersionTracker versions;
+    private final ClusterVersionRaiser versionRaiser;
+
+    /** The last log index when the leader changed. A leader's own entries start there. */
+    private long termStartIndex;
 
     private long lastTickNanos;
     private @Nullable ServerId leader;
@@ -131,12 +140,21 @@ public final class Driver<R> implements Part {
                         dependencies.boot(),
                         config.requestTimeout(),
                         (to, message) -> sender.send(to, message, List.of()));
+        this.versions = new VersionTracker(config, applier.state());
+        this.versionRaiser =
+                new ClusterVersionRaiser(
+                        config.self(),
+                        applier.state(),
+                        versions,
+                        config.core().electionTimeoutMin());
+        this.removedMembers = new RemovedMemberGuard(applier.state(), inbox::publishRemoved);
         this.membership =
                 new MembershipTracker(
                         config.self(),
                         config.core().heartbeat(),
                         dependencies.transport(),
                         dependencies.stop(),
+                        removedMembers,
                         membershipChanges::onCommitted);
         this.status = raft.status();
         this.members = raft.members();
@@ -237,6 +255,9 @@ public final class Driver<R> implements Part {
         }
         boolean worked = proposed || read || !events.isEmpty();
         if (worked || ticked) {
+            if (isCaughtUpLeader()) {
+                versionRaiser.raiseIfAllowed(now, raft.members(), this::proposeNodeCommand);
+            }
             sender.flush();
             finishTurn(now);
         }
@@ -251,6 +272,33 @@ public final class Driver<R> implements Part {
         forwards.forEach(this::receive);
         return forwarder.sendBatches(() -> leader != null && !journal.full(), this::step)
                 || !forwards.isEmpty();
+    }
+
+    /** Whether this member leads and has applied all entries of earlier terms. */
+    private boolean isCaughtUpLeader() {
+        return isLeader() && applier.lastApplied() >= termStartIndex;
+    }
+
+    /** Appends a node command to the leader's log. Returns false if that is not possible now. */
+    private boolean proposeNodeCommand(Payload payload) {
+        long before = raft.status().lastLogIndex();
+        if (!journal.full()) {
+            step(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
+        }
+        return raft.status().lastLogIndex() > before;
+    }
+
+    /** Steps the core, unless the input is a membership change that adds a removed member. */
+    private void stepChange(Input input) {
+        if (input instanceof Input.ChangeMembers(var ticket, var expected, var next)
+                && expected.equals(raft.members())) {
+            Refusal why = removedMembers.check(expected, next, isCaughtUpLeader());
+            if (why != null) {
+                membershipChanges.onRejected(ticket, why, raft.durableTerm());
+                return;
+            }
+        }
+        step(input);
     }
 
     private void requestRead(long ticket, ReadMode mode) {
@@ -298,8 +346,13 @@ public final class Driver<R> implements Part {
                 if (peer.equals(leader)) {
                     forwarder.resendAll();
                 }
+                versionRaiser.onConnectionChanged(peer);
                 sender.discardQueued(peer);
                 step(new Input.Lost(peer), List.of());
+            }
+            case DriverInbox.VersionsAdvertised(var peer, var support) -> {
+                versions.onAdvertised(peer, support, members);
+                versionRaiser.onConnectionChanged(peer);
             }
             case DriverInbox.RemovalReported(var by) -> membership.onRemovalReported(by);
             case DriverInbox.IncarnationRefused(var by) ->
@@ -339,7 +392,7 @@ public final class Driver<R> implements Part {
                             isLeader(),
                             leader,
                             raft.durableTerm(),
-                            this::step);
+                            this::stepChange);
             case DriverInbox.TransferRequested transfer ->
                     transfers.start(transfer, raft, this::transfer);
             case DriverInbox.FatalError(var what, var cause) -> failStop(what, cause);
@@ -348,6 +401,7 @@ public final class Driver<R> implements Part {
 
     private void receive(DriverInbox.FrameReceived received) {
         Frame frame = received.frame();
+        versionRaiser.onMessage(received.from(), frame.message());
         if (screenMessage(received.from(), frame.message(), frame.payloads())) {
             step(new Input.Receive(received.from(), frame.message()), frame.payloads());
         }
@@ -365,7 +419,7 @@ public final class Driver<R> implements Part {
         if (!TermValidator.isPlausible(message, raft.durableTerm())
                 || snapshots.tryHandle(from, message, payloads)
                 || membershipChanges.tryHandle(
-                        from, message, clock.now(), isLeader(), this::step)) {
+                        from, message, clock.now(), isLeader(), this::stepChange)) {
             return false;
         }
         return switch (message) {
@@ -385,12 +439,13 @@ public final class Driver<R> implements Part {
 
     /**
      * Checks forwarded payloads. One that is malformed or too large for the WAL would stop every
-     * member if it were appended.
+     * member if it were appended, and only the leader may propose a node command.
      */
     private static boolean areValidCommands(List<Payload> forwarded, long bytesMax) {
         return forwarded.stream()
                 .allMatch(payload ->
                         payload.kind() == Payload.Kind.COMMAND
+                                && !NodeCommand.isNodeCommand(payload)
                                 && payload.size() >= ProposalId.BYTES
                                 && payload.size() <= bytesMax);
     }
@@ -492,6 +547,8 @@ public final class Driver<R> implements Part {
      */
     private void onLeaderChanged(@Nullable ServerId newLeader) {
         leader = newLeader;
+        termStartIndex = raft.status().lastLogIndex();
+        versionRaiser.onLeaderChanged();
         membership.onLeaderChanged(newLeader);
         forwarder.unblock();
         if (newLeader != null) {
@@ -516,6 +573,7 @@ public final class Driver<R> implements Part {
         commitDispatcher.dispatch(next.durableIndex());
         membership.update(raft, next.commitIndex(), now);
         status = next;
+        versions.update(now, members, leader != null);
     }
 
     /**
@@ -542,6 +600,7 @@ public final class Driver<R> implements Part {
         reads.stop();
         failReads(Reason.STOPPED);
         applier.stop();
+        versions.endStartupWait();
         transfers.failAll();
         membershipChanges.failAll();
         snapshots.discardDeferred();
@@ -554,6 +613,10 @@ public final class Driver<R> implements Part {
         reads.take(Long.MAX_VALUE).forEach(batch -> reads.complete(batch, failure));
         readDispatcher.removeAll().forEach(batch -> reads.complete(batch, failure));
         applier.removeExpiredReads(Long.MAX_VALUE).forEach(batch -> reads.complete(batch, failure));
+    }
+
+    public VersionTracker versions() {
+        return versions;
     }
 
     public Status status() {

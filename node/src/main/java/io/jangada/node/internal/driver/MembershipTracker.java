@@ -20,6 +20,7 @@ final class MembershipTracker {
     private final long removalDelayNanos;
     private final Transport transport;
     private final Stop stop;
+    private final RemovedMemberGuard removedMembers;
     private final Consumer<Members> onCommitted;
 
     private Members committed = Members.NONE;
@@ -43,7 +44,9 @@ final class MembershipTracker {
             long removalDelayNanos,
             Transport transport,
             Stop stop,
+            RemovedMemberGuard removedMembers,
             Consumer<Members> onCommitted) {
+        this.removedMembers = removedMembers;
         this.self = self;
         this.removalDelayNanos = removalDelayNanos;
         this.transport = transport;
@@ -65,6 +68,7 @@ final class MembershipTracker {
     void update(Raft raft, long commitIndex, long now) {
         if (reportedIndex < 0) {
             committedAtStart = committedByLog(raft);
+            replayConfigurations(raft);
         }
         long index = Math.max(commitIndex, committedAtStart);
         if (!settled) {
@@ -80,6 +84,7 @@ final class MembershipTracker {
             reportedSettled = settled;
             transport.committed(index, settled);
         }
+        removedMembers.update();
         if (removed && now - removedAtNanos >= removalDelayNanos) {
             reportRemoval("this member was removed from the cluster");
         }
@@ -104,12 +109,24 @@ final class MembershipTracker {
         return 0;
     }
 
+    /** Shows the guard the configurations that the log proves to be committed. */
+    private void replayConfigurations(Raft raft) {
+        Members previous = Members.NONE;
+        for (long index = raft.status().commitIndex(); index < committedAtStart; index++) {
+            if (!raft.members(index).equals(previous)) {
+                previous = raft.members(index);
+                removedMembers.onCommitted(previous);
+            }
+        }
+    }
+
     private void publish(Members next, long index, Members newest, long now) {
         if (!next.equals(committed) || !newest.equals(latest)) {
             transport.members(next, index, newest);
         }
         if (!next.equals(committed)) {
             committed = next;
+            removedMembers.onCommitted(next);
             onCommitted.accept(next);
         }
         latest = newest;

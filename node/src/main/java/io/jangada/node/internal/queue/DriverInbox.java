@@ -1,11 +1,13 @@
 package io.jangada.node.internal.queue;
 
 import io.jangada.node.ChangeOutcome;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Image;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -18,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 
 /**
  * The driver's event queue. Control frames and this member's internal events are delivered before
@@ -35,6 +39,9 @@ public final class DriverInbox implements Transport.Receiver {
     public record FrameReceived(ServerId from, Frame frame) implements Event {}
 
     public record ConnectionLost(ServerId peer) implements Event {}
+
+    /** A peer has connected and advertised its versions. */
+    public record VersionsAdvertised(ServerId peer, VersionSupport support) implements Event {}
 
     /** A peer reports that this member was removed. */
     public record RemovalReported(ServerId by) implements Event {}
@@ -105,6 +112,11 @@ public final class DriverInbox implements Transport.Receiver {
     private final PayloadQueue chunks = new PayloadQueue();
     private int controlFrames;
     private long dropped;
+
+    // What the member publishes for the transport's handshake.
+    private volatile VersionSupport versionSupport = VersionSupport.DEFAULT;
+    private volatile IntSupplier clusterVersion = () -> ClusterVersion.INITIAL;
+    private volatile Set<ServerId> removedIds = Set.of();
 
     /** {@code wake} runs after an event was added. */
     public DriverInbox(
@@ -197,6 +209,42 @@ public final class DriverInbox implements Transport.Receiver {
     @Override
     public long electionTimeoutMillis() {
         return electionTimeoutMillis;
+    }
+
+    /** Sets the results of {@link #versionSupport} and {@link #clusterVersion}. */
+    public void publishVersions(VersionSupport support, IntSupplier applied) {
+        versionSupport = support;
+        clusterVersion = applied;
+    }
+
+    /** Sets the ids for which {@link #isRemoved} is true. The set must not change afterwards. */
+    public void publishRemoved(Set<ServerId> ids) {
+        removedIds = ids;
+    }
+
+    @Override
+    public VersionSupport versionSupport() {
+        return versionSupport;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return clusterVersion.getAsInt();
+    }
+
+    @Override
+    public boolean isRemoved(ServerId peer) {
+        return removedIds.contains(peer);
+    }
+
+    @Override
+    public void advertised(ServerId peer, VersionSupport support) {
+        report(new VersionsAdvertised(peer, support));
+    }
+
+    @Override
+    public void versionUnsupported(String reason) {
+        report(new FatalError(reason, null));
     }
 
     @Override

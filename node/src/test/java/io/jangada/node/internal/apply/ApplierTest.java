@@ -8,6 +8,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
@@ -46,6 +47,7 @@ class ApplierTest {
                     BOOT,
                     inbox,
                     new SnapshotTrigger(POLICY),
+                    new NodeState(VersionSupport.DEFAULT),
                     () -> {});
 
     @Test
@@ -182,6 +184,7 @@ class ApplierTest {
                         BOOT,
                         inbox,
                         new SnapshotTrigger(POLICY),
+                        new NodeState(VersionSupport.DEFAULT),
                         () -> {});
         SnapshotChunkQueue chunks = chunkQueue(3);
         image.forEach(chunks::put);
@@ -255,6 +258,7 @@ class ApplierTest {
                         BOOT,
                         inbox,
                         new SnapshotTrigger(POLICY),
+                        new NodeState(VersionSupport.DEFAULT),
                         () -> {});
         elsewhere.apply(1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP));
         elsewhere.turn();
@@ -267,6 +271,7 @@ class ApplierTest {
                         BOOT,
                         inbox,
                         new SnapshotTrigger(POLICY),
+                        new NodeState(VersionSupport.DEFAULT),
                         () -> {});
         SnapshotChunkQueue chunks = chunkQueue(3);
         chunksOf(capturedSnapshots().getFirst().image()).forEach(chunks::put);

@@ -1,0 +1,20 @@
+package io.jangada.node;
+
+/**
+ * The cluster versions. A cluster's version says which commands, messages and file formats its
+ * members may use. It is part of the replicated state: the leader raises it through the log once
+ * every member allows a higher one, and it never falls.
+ *
+ * @see VersionSupport
+ * @see Node#clusterVersion
+ * @see StateMachine#clusterVersionRaised
+ */
+public final class ClusterVersion {
+    /** The version at which a cluster starts. It uses only the formats of release 0.4.0. */
+    public static final int INITIAL = 1;
+
+    /** The highest version that this release supports. Release 0.5.0 introduces version 2. */
+    public static final int LATEST = 2;
+
+    private ClusterVersion() {}
+}

@@ -1,0 +1,130 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.VersionSupport;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The replicated state that a member keeps beside the state machine and the deduplication table:
+ * the cluster version, and from version 2 on the removed members. It depends only on the log.
+ * {@link NodeCommand}s and configurations change it, and a snapshot holds it in tagged sections.
+ *
+ * <p>The apply thread changes it, and any thread may read it.
+ */
+public final class NodeState {
+    /** The section tag of {@link RemovedMembers}. Tag 1 is the deduplication table. */
+    private static final int REMOVED_MEMBERS_SECTION = 2;
+
+    private final VersionSupport support;
+    private volatile int clusterVersion = ClusterVersion.INITIAL;
+    private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
+
+    /** Creates the state before the first log entry, for a member with this support. */
+    public NodeState(VersionSupport support) {
+        if (support.highest() > ClusterVersion.LATEST) {
+            throw new IllegalArgumentException(
+                    "the highest supported cluster version must be at most "
+                            + ClusterVersion.LATEST
+                            + ", was "
+                            + support.highest());
+        }
+        this.support = support;
+    }
+
+    /** Returns the state of a new cluster that starts at {@code clusterVersion}. */
+    public static NodeState startingAt(int clusterVersion, Members members) {
+        NodeState state = new NodeState(VersionSupport.of("", clusterVersion));
+        state.apply(raiseCommand(clusterVersion, members), new DeduplicationTable());
+        return state;
+    }
+
+    /** Returns the command that raises the version of a cluster with this configuration. */
+    public static NodeCommand raiseCommand(int clusterVersion, Members members) {
+        Bytes body = RemovedMembers.of(members.all(), List.of()).encode();
+        return new NodeCommand(clusterVersion, NodeCommand.RAISE_VERSION, body);
+    }
+
+    public VersionSupport support() {
+        return support;
+    }
+
+    public int clusterVersion() {
+        return clusterVersion;
+    }
+
+    /** The removed members. The result is the same object until they may have changed. */
+    public RemovedMembers removedMembers() {
+        return removedMembers;
+    }
+
+    /**
+     * Applies a committed command.
+     *
+     * @throws IllegalArgumentException if this member cannot apply it
+     */
+    void apply(NodeCommand command, DeduplicationTable deduplication) {
+        requireSupported(command.clusterVersion());
+        switch (command.type()) {
+            case NodeCommand.RAISE_VERSION -> raise(command, deduplication);
+            default ->
+                    throw new IllegalArgumentException(
+                            "the node command has the unknown type " + command.type());
+        }
+    }
+
+    private void raise(NodeCommand command, DeduplicationTable deduplication) {
+        if (command.clusterVersion() <= clusterVersion) {
+            return;
+        }
+        if (clusterVersion == ClusterVersion.INITIAL) {
+            // The deduplication table is the only replicated trace of members removed earlier.
+            Collection<ServerId> members = RemovedMembers.decode(command.body()).members();
+            removedMembers = RemovedMembers.of(members, deduplication.members());
+        }
+        clusterVersion = command.clusterVersion();
+    }
+
+    /** Applies a committed configuration. */
+    void onConfiguration(Members configuration) {
+        if (clusterVersion > ClusterVersion.INITIAL) {
+            removedMembers = removedMembers.after(configuration.all());
+        }
+    }
+
+    void requireSupported(int version) {
+        if (version > support.highest()) {
+            throw new UnsupportedVersionException(version, support);
+        }
+    }
+
+    /** Encodes the state for a snapshot of cluster version 2 or higher, by section tag. */
+    SortedMap<Integer, Bytes> sections() {
+        SortedMap<Integer, Bytes> sections = new TreeMap<>();
+        sections.put(REMOVED_MEMBERS_SECTION, removedMembers.encode());
+        return sections;
+    }
+
+    /**
+     * Replaces the state with a snapshot's. An absent section stands for its initial state.
+     *
+     * @throws IllegalArgumentException if a section is malformed or unknown
+     */
+    void restore(int version, Map<Integer, Bytes> sections) {
+        Map<Integer, Bytes> unread = new TreeMap<>(sections);
+        Bytes removed = unread.remove(REMOVED_MEMBERS_SECTION);
+        removedMembers = removed == null ? RemovedMembers.NONE : RemovedMembers.decode(removed);
+        if (!unread.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the snapshot header has the unknown sections " + unread.keySet());
+        }
+        clusterVersion = version;
+    }
+}
