@@ -121,6 +121,14 @@ public final class PeerHandshake {
     }
 
     /**
+     * Whether to refuse {@code peer} as {@link Verdict#REMOVED} whatever its hello says, because
+     * {@code member} keeps its id as removed.
+     */
+    public synchronized boolean isKnownRemoved(ServerId peer, Transport.Receiver member) {
+        return member.isRemoved(peer) && !isMember(peer);
+    }
+
+    /**
      * Answers a hello. The caller remembers the incarnation of a {@link Verdict#MEMBER} durably.
      *
      * @param belongsAt the peer's {@link #belongsAt}

@@ -72,6 +72,7 @@ public final class GrpcTransport implements Transport {
     public synchronized void start(Receiver receiver) {
         Check.that(server == null, "the transport was already started");
         GrpcLogThrottle.install();
+        helloExchange.attach(receiver);
         PeerService inbound =
                 new PeerService(
                         settings.limits(),

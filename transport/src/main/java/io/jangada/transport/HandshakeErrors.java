@@ -70,6 +70,10 @@ final class HandshakeErrors {
                             "give member $2 a peer certificate that names that host, or correct its"
                                     + " peer URLs (member update)"),
                     new Kind(
+                            "(member \\p{XDigit}+ is too (?:old|new): .*)",
+                            "$1",
+                            "see docs/upgrade.md"),
+                    new Kind(
                             "member (\\p{XDigit}+) was removed from the cluster.*",
                             "the peer reports that this member was removed from the cluster",
                             "if the member list no longer has $1, stop that member"));

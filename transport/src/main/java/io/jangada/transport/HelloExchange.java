@@ -4,8 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Metadata;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.Transport.Receiver;
+import io.jangada.node.VersionHandshake;
+import io.jangada.node.VersionSupport;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -39,10 +42,18 @@ final class HelloExchange {
     private final PeerDirectory peers;
     private final Incarnations incarnations;
 
+    /** The member behind this transport; null until the transport starts. */
+    private volatile @Nullable Receiver member;
+
     HelloExchange(TransportSettings settings, PeerDirectory peers, Incarnations incarnations) {
         this.settings = settings;
         this.peers = peers;
         this.incarnations = incarnations;
+    }
+
+    /** Sets the member whose versions the hellos advertise, and that knows the removed ids. */
+    void attach(Receiver receiver) {
+        member = receiver;
     }
 
     /** The result of verifying a hello. */
@@ -52,7 +63,8 @@ final class HelloExchange {
      * The sender is a configured member and, with mutual TLS, has a certificate for its configured
      * host.
      */
-    record Accepted(ServerId from, ConnectionType type, long electionTimeoutMillis)
+    record Accepted(
+            ServerId from, ConnectionType type, long electionTimeoutMillis, VersionSupport versions)
             implements Verdict {}
 
     /**
@@ -90,7 +102,10 @@ final class HelloExchange {
                         .setElectionTimeoutMillis(electionTimeoutMillis)
                         .build();
         Metadata headers = new Metadata();
-        headers.put(HELLO_HEADER, hello.toByteArray());
+        Receiver own = member;
+        headers.put(
+                HELLO_HEADER,
+                (own == null ? hello : HelloVersions.advertise(hello, own)).toByteArray());
         return headers;
     }
 
@@ -150,7 +165,7 @@ final class HelloExchange {
         PeerHandshake.Verdict verdict =
                 handshake.judge(
                         from, hello.getIncarnation(), hello.getBelongs() - 1, knownIncarnation);
-        if (verdict == PeerHandshake.Verdict.REMOVED) {
+        if (verdict == PeerHandshake.Verdict.REMOVED || isKnownRemoved(from)) {
             return new Refused(HandshakeErrors.removed(from, handshake.commitIndex()), true);
         }
         if (verdict == PeerHandshake.Verdict.OTHER_INCARNATION) {
@@ -162,7 +177,15 @@ final class HelloExchange {
                             Long.toHexString(knownIncarnation),
                             Long.toHexString(hello.getIncarnation())));
         }
-        Accepted accepted = new Accepted(from, type, hello.getElectionTimeoutMillis());
+        VersionSupport versions = HelloVersions.support(hello);
+        if (versions == null) {
+            return new Refused("the hello has an invalid release name or invalid cluster versions");
+        }
+        String unsupported = findVersionMismatch(hello, versions, verified);
+        if (unsupported != null) {
+            return new Refused(unsupported);
+        }
+        Accepted accepted = new Accepted(from, type, hello.getElectionTimeoutMillis(), versions);
         if (!verified) {
             return acceptProvisionally(accepted, hello, configured, certificate);
         }
@@ -171,6 +194,23 @@ final class HelloExchange {
         }
         peers.recordVerified(from, hello.getPeerUrlsList());
         return accepted;
+    }
+
+    /** Whether {@code peer} is among the removed ids that this member keeps. */
+    boolean isKnownRemoved(ServerId peer) {
+        Receiver own = member;
+        return own != null && peers.handshake().isKnownRemoved(peer, own);
+    }
+
+    /** An unverified caller's cluster version does not count, because it could stop this member. */
+    private @Nullable String findVersionMismatch(
+            Hello hello, VersionSupport versions, boolean verified) {
+        Receiver own = member;
+        int applied = verified ? hello.getClusterVersion() : ClusterVersion.INITIAL;
+        return own == null
+                ? null
+                : VersionHandshake.check(
+                        settings.self(), own, new ServerId(hello.getFrom()), versions, applied);
     }
 
     /**
@@ -266,7 +306,7 @@ final class HelloExchange {
 
     /** Describes why the hello does not fit this member and cluster, or returns null if it does. */
     private @Nullable String findMismatch(Hello hello) {
-        if (hello.getProtocolVersion() != PeerProtocol.PROTOCOL_VERSION) {
+        if (!HelloVersions.hasKnownProtocol(hello)) {
             return describeMismatch(
                     "protocol version",
                     PeerProtocol.PROTOCOL_VERSION + "",

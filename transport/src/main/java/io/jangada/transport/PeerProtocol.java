@@ -13,8 +13,8 @@ import io.jangada.transport.wire.Question;
  */
 final class PeerProtocol {
     /**
-     * Members refuse peers of another version. It also covers the set of commands, because every
-     * member must be able to apply all that the others propose.
+     * The version of the batch format, and of the hello until the cluster version rises; see {@link
+     * HelloVersions}. The cluster version, not this number, says which commands may be used.
      */
     static final int PROTOCOL_VERSION = 2;
 

@@ -220,6 +220,9 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             // The older stream is probably half-open, or the peer would not have reconnected.
             older.end(Status.ABORTED.withDescription("a newer connection replaced this one"));
         }
+        if (hello.type() == ConnectionType.CONTROL && provisional == null) {
+            receiver.advertised(hello.from(), hello.versions());
+        }
         call.request(1);
         stream.endIfOutOfDate(); // the configuration may have changed since the hello
         return stream;
@@ -266,7 +269,8 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         }
 
         void endIfOutOfDate() {
-            if (!peers.all().containsKey(hello.from())) {
+            if (!peers.all().containsKey(hello.from())
+                    || helloExchange.isKnownRemoved(hello.from())) {
                 end(Status.ABORTED.withDescription("the caller is no longer a member"));
             } else if (provisional != null
                     && !provisional.configured().equals(peers.configuredAddresses(hello.from()))) {
@@ -301,6 +305,9 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
                                 + malformed.what());
                 end(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
                 return;
+            }
+            if (provisional != null) {
+                endIfOutOfDate(); // this member may only now have applied the sender's removal
             }
             if (deliver(frames)) {
                 peerCounters.receivedBytes.add(bytes.size());

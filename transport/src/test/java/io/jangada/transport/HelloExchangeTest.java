@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
 import io.jangada.fuzz.Fuzz;
+import io.jangada.node.VersionSupport;
 import io.jangada.transport.wire.Hello;
 
 import org.junit.jupiter.api.Tag;
@@ -45,7 +46,10 @@ class HelloExchangeTest {
                                 null))
                 .isEqualTo(
                         new HelloExchange.Accepted(
-                                TestTransport.id(1), ConnectionType.APPEND, 150));
+                                TestTransport.id(1),
+                                ConnectionType.APPEND,
+                                150,
+                                VersionSupport.UNADVERTISED));
         assertThat(b.known(TestTransport.id(1))).isEqualTo(0x11);
     }
 
@@ -53,7 +57,11 @@ class HelloExchangeTest {
     void missingElectionTimeoutReadsAsZero() {
         assertThat(verify(good().build().toByteArray()))
                 .isEqualTo(
-                        new HelloExchange.Accepted(TestTransport.id(1), ConnectionType.CONTROL, 0));
+                        new HelloExchange.Accepted(
+                                TestTransport.id(1),
+                                ConnectionType.CONTROL,
+                                0,
+                                VersionSupport.UNADVERTISED));
     }
 
     @Test

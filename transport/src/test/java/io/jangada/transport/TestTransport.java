@@ -1,7 +1,9 @@
 package io.jangada.transport;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -67,6 +69,12 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
 
     /** The election timeout that this member advertises. */
     volatile long electionTimeoutMillis;
+
+    volatile VersionSupport versions = VersionSupport.DEFAULT;
+    volatile int clusterVersion = ClusterVersion.INITIAL;
+    final Set<ServerId> removedIds = ConcurrentHashMap.newKeySet();
+    final BlockingQueue<VersionSupport> advertised = new LinkedBlockingQueue<>();
+    final BlockingQueue<String> unsupported = new LinkedBlockingQueue<>();
 
     TestTransport(TransportSettings settings) {
         this.settings = settings;
@@ -188,6 +196,31 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
     @Override
     public long electionTimeoutMillis() {
         return electionTimeoutMillis;
+    }
+
+    @Override
+    public VersionSupport versionSupport() {
+        return versions;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return clusterVersion;
+    }
+
+    @Override
+    public void advertised(ServerId peer, VersionSupport support) {
+        advertised.add(support);
+    }
+
+    @Override
+    public void versionUnsupported(String reason) {
+        unsupported.add(reason);
+    }
+
+    @Override
+    public boolean isRemoved(ServerId peer) {
+        return removedIds.contains(peer);
     }
 
     @Override

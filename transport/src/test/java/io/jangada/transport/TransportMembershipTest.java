@@ -135,6 +135,31 @@ class TransportMembershipTest {
         TestTransport.await(() -> b.traffic().activeIn() == 0);
     }
 
+    /** Its hello proves nothing here: it names a later index, and there is no leader. */
+    @Test
+    void keptRemovedIdIsRefusedWithoutLeader() {
+        TestTransport a = start(1, 5, members(1, 2));
+        TestTransport c = start(3, 9, members(1, 3));
+        TestTransport.await(() -> c.send(1, TestTransport.heartbeat(1)) && !a.inbox.isEmpty());
+        a.removedIds.add(TestTransport.id(3));
+        TestTransport.await(() -> !c.send(1, TestTransport.heartbeat(2)));
+        a.transport.members(members(1, 2), 10, members(1, 2));
+        TestTransport.await(() -> !c.removed.isEmpty());
+    }
+
+    @Test
+    void keptRemovedIdIsToldWithoutIndexInItsHello() {
+        TestTransport a = create(1);
+        a.removedIds.add(TestTransport.id(3));
+        a.transport.members(members(1, 2), 5, members(1, 2));
+        a.start();
+        TestTransport c = create(3);
+        c.transport.members(members(1), 0, members(1, 3));
+        c.start();
+        TestTransport.await(() -> !c.removed.isEmpty());
+        assertThat(c.send(1, TestTransport.heartbeat(1))).isFalse();
+    }
+
     /** A departed peer must leave no state behind. */
     @Test
     void countersRestartWhenPeerReturns() {
