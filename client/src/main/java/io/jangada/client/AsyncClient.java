@@ -145,6 +145,14 @@ public final class AsyncClient {
                 .call(UnaryRpc.STATUS, StatusRequest.getDefaultInstance(), ProtoMapper::fromProto);
     }
 
+    /** Like {@link #status}, and also returns the member's release and the cluster version. */
+    public CompletableFuture<VersionedStatus> versionedStatus(String endpoint) {
+        StatusRequest request = StatusRequest.getDefaultInstance();
+        return client.pinnedTo(endpoint)
+                .async()
+                .call(UnaryRpc.STATUS, request, ProtoMapper::versionedStatus);
+    }
+
     /** Lists the members of the cluster with a linearizable read. */
     public CompletableFuture<Members> members() {
         return members(false);

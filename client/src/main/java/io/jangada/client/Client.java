@@ -261,6 +261,11 @@ public final class Client implements AutoCloseable {
         return await(async.status(endpoint));
     }
 
+    /** Like {@link #status}, and also returns the member's release and the cluster version. */
+    public VersionedStatus versionedStatus(String endpoint) {
+        return await(async.versionedStatus(endpoint));
+    }
+
     /** Lists the members of the cluster with a linearizable read. */
     public Members members() {
         return await(async.members());

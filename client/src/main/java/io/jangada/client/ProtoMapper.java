@@ -298,6 +298,14 @@ final class ProtoMapper {
                 response.getDowngradeInfo().getTargetVersion());
     }
 
+    static VersionedStatus versionedStatus(StatusResponse response) {
+        return new VersionedStatus(
+                fromProto(response),
+                response.getJangadaVersion(),
+                response.getJangadaClusterVersion(),
+                response.getJangadaMaxClusterVersion());
+    }
+
     static Members fromProto(MemberListResponse response) {
         return members(response.getHeader(), response.getMembersList());
     }

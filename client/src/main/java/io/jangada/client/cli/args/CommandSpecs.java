@@ -356,7 +356,7 @@ public final class CommandSpecs {
                                 leaf(
                                         "endpoint status",
                                         "",
-                                        "Prints each endpoint's version, size and Raft state.")),
+                                        "Prints each endpoint's versions, size and Raft state.")),
                 NAME + " endpoint status -w table",
                 NAME + " endpoint health --cluster");
     }

@@ -6,6 +6,7 @@ import io.jangada.client.Maintenance;
 import io.jangada.client.MemberStatus;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
+import io.jangada.client.VersionedStatus;
 import io.jangada.client.cli.output.EtcdctlErrors;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.output.ResultPrinter.EndpointHealth;
@@ -34,8 +35,8 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
 
     /** Prints the status of each endpoint. Returns whether all of them responded. */
     public boolean status(ResultPrinter printer) {
-        List<CompletableFuture<MemberStatus>> requests =
-                endpoints.stream().map(client.async()::status).toList();
+        List<CompletableFuture<VersionedStatus>> requests =
+                endpoints.stream().map(client.async()::versionedStatus).toList();
         List<EndpointStatus> results = new ArrayList<>();
         for (int i = 0; i < requests.size(); i++) {
             String endpoint = endpoints.get(i);

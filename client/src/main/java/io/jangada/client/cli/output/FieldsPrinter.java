@@ -9,6 +9,7 @@ import io.jangada.client.Permission;
 import io.jangada.client.Result;
 import io.jangada.client.Result.Header;
 import io.jangada.client.Users;
+import io.jangada.client.VersionedStatus;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -188,6 +189,12 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
             field("Endpoint", ByteText.quote(result.endpoint()));
             quoted("DowngradeTargetVersion", status.downgradeTargetVersion());
             field("DowngradeEnabled", Boolean.toString(status.downgradeEnabled()));
+            VersionedStatus versioned = result.versioned();
+            if (versioned.hasVersions()) {
+                quoted("JangadaVersion", versioned.jangadaVersion());
+                field("JangadaClusterVersion", Integer.toString(versioned.clusterVersion()));
+                field("JangadaMaxClusterVersion", Integer.toString(versioned.maxClusterVersion()));
+            }
             console.out("\n");
         }
     }

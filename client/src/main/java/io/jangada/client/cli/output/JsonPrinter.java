@@ -10,6 +10,7 @@ import io.jangada.client.Permission;
 import io.jangada.client.Result;
 import io.jangada.client.Result.Header;
 import io.jangada.client.Users;
+import io.jangada.client.VersionedStatus;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -281,10 +282,11 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
                         result ->
                                 JsonObjectWriter.object(json ->
                                         json.raw("Endpoint", endpoint(result.endpoint()))
-                                                .raw("Status", status(result.status())))));
+                                                .raw("Status", status(result.versioned())))));
     }
 
-    private static String status(MemberStatus status) {
+    private static String status(VersionedStatus versioned) {
+        MemberStatus status = versioned.status();
         return JsonObjectWriter.object(json -> {
             json.raw("header", header(status.header()))
                     .string("version", status.version())
@@ -305,6 +307,9 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
                                 info.bool("enabled", status.downgradeEnabled())
                                         .string("targetVersion", status.downgradeTargetVersion())));
             }
+            json.string("jangadaVersion", versioned.jangadaVersion())
+                    .number("jangadaClusterVersion", versioned.clusterVersion())
+                    .number("jangadaMaxClusterVersion", versioned.maxClusterVersion());
         });
     }
 

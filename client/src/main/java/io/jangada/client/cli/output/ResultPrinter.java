@@ -6,6 +6,7 @@ import io.jangada.client.MemberStatus;
 import io.jangada.client.Members;
 import io.jangada.client.Result;
 import io.jangada.client.Users;
+import io.jangada.client.VersionedStatus;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -78,7 +79,11 @@ public interface ResultPrinter {
     record EndpointHash(String endpoint, Maintenance.Sum hash) {}
 
     /** The status of one endpoint. */
-    record EndpointStatus(String endpoint, MemberStatus status) {}
+    record EndpointStatus(String endpoint, VersionedStatus versioned) {
+        MemberStatus status() {
+            return versioned.status();
+        }
+    }
 
     /** The result of one endpoint's health check; {@code error} is null if it is healthy. */
     record EndpointHealth(String endpoint, long tookNanos, @Nullable String error) {}

@@ -50,7 +50,7 @@ public record TablePrinter(CommandConsole console) implements ResultPrinter {
 
     @Override
     public void endpointStatuses(List<EndpointStatus> results) {
-        table(TableRows.STATUS_COLUMNS, TableRows.statuses(results));
+        table(TableRows.statusColumns(results), TableRows.statuses(results));
     }
 
     @Override

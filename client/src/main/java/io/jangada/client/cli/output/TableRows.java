@@ -2,13 +2,16 @@ package io.jangada.client.cli.output;
 
 import io.jangada.client.MemberStatus;
 import io.jangada.client.Members;
+import io.jangada.client.VersionedStatus;
 import io.jangada.client.cli.output.ResultPrinter.EndpointHash;
 import io.jangada.client.cli.output.ResultPrinter.EndpointHealth;
 import io.jangada.client.cli.output.ResultPrinter.EndpointStatus;
 import io.jangada.client.cli.text.ByteText;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Builds the rows of member and endpoint listings, which the table format draws and the simple
@@ -19,7 +22,7 @@ final class TableRows {
     static final List<String> MEMBER_COLUMNS =
             List.of("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER");
 
-    static final List<String> STATUS_COLUMNS =
+    private static final List<String> STATUS_COLUMNS =
             List.of(
                     "ENDPOINT",
                     "ID",
@@ -37,6 +40,10 @@ final class TableRows {
                     "ERRORS",
                     "DOWNGRADE TARGET VERSION",
                     "DOWNGRADE ENABLED");
+
+    /** These follow etcdctl's columns, so that those keep their positions. */
+    private static final List<String> VERSION_COLUMNS =
+            List.of("JANGADA VERSION", "CLUSTER VERSION", "MAX CLUSTER VERSION");
 
     static final List<String> HASH_COLUMNS = List.of("ENDPOINT", "HASH", "HASH REVISION");
 
@@ -58,8 +65,34 @@ final class TableRows {
                 Boolean.toString(member.learner()));
     }
 
+    static List<String> statusColumns(List<EndpointStatus> results) {
+        return hasVersions(results) ? concat(STATUS_COLUMNS, VERSION_COLUMNS) : STATUS_COLUMNS;
+    }
+
     static List<List<String>> statuses(List<EndpointStatus> results) {
-        return results.stream().map(TableRows::status).toList();
+        boolean hasVersions = hasVersions(results);
+        return results.stream()
+                .map(result -> hasVersions ? concat(status(result), versions(result.versioned())) : status(result))
+                .toList();
+    }
+
+    /** The listing of an etcd cluster has only etcdctl's columns. */
+    private static boolean hasVersions(List<EndpointStatus> results) {
+        return results.stream().anyMatch(result -> result.versioned().hasVersions());
+    }
+
+    private static List<String> versions(VersionedStatus status) {
+        if (!status.hasVersions()) {
+            return Collections.nCopies(VERSION_COLUMNS.size(), "");
+        }
+        return List.of(
+                ByteText.of(status.jangadaVersion()),
+                Integer.toString(status.clusterVersion()),
+                Integer.toString(status.maxClusterVersion()));
+    }
+
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     private static List<String> status(EndpointStatus result) {
