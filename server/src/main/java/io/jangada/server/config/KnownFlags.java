@@ -1,5 +1,7 @@
 package io.jangada.server.config;
 
+import io.jangada.node.ClusterVersion;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -151,6 +153,14 @@ public final class KnownFlags {
                                         + " round (read-index), or with a leader lease. A lease is"
                                         + " faster, but relies on bounded clock drift and on the"
                                         + " same --election-timeout on all members. Not in etcd."),
+                            new Flag(
+                                    "max-cluster-version",
+                                    "N",
+                                    Integer.toString(ClusterVersion.LATEST),
+                                    "Keep the cluster version from rising above this. While it is"
+                                        + " 1, the members write only what Jangada 0.4.0 reads, and"
+                                        + " can go back to that release. It cannot lower a version"
+                                        + " that has risen. Not in etcd."),
                             new Flag(
                                     "force-new-cluster",
                                     SWITCH,

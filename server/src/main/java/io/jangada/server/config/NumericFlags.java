@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.kv.AutoCompaction;
 
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,11 @@ final class NumericFlags {
 
     int requestBytesMax() throws StartupException {
         return (int) clamped("max-request-bytes", 1_572_864, 1, REQUEST_BYTES_MAX);
+    }
+
+    int maxClusterVersion() throws StartupException {
+        int latest = ClusterVersion.LATEST;
+        return (int) inRange("max-cluster-version", latest, ClusterVersion.INITIAL, latest);
     }
 
     /** A negative limit admits no learner, as in etcd. */

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param leaderPriority a leader transfers leadership to an up-to-date member with a higher
  *     priority
  * @param readMode how linearizable reads are confirmed
+ * @param maxClusterVersion the highest cluster version to which this member lets the cluster rise
  * @param forceNewCluster whether the member leaves its cluster and becomes a cluster of one with
  *     its data
  * @param heartbeatMillis the interval between a leader's heartbeats
@@ -72,6 +73,7 @@ public record ServerConfig(
         int learnersMax,
         int leaderPriority,
         ReadMode readMode,
+        int maxClusterVersion,
         boolean forceNewCluster,
         int heartbeatMillis,
         int electionMillis,
@@ -154,6 +156,7 @@ public record ServerConfig(
                         numbers.learnersMax(),
                         (int) numbers.inRange("leader-priority", 0, 0, PRIORITY_MAX),
                         reads.equals("lease") ? ReadMode.LEASE : ReadMode.READ_INDEX,
+                        numbers.maxClusterVersion(),
                         flags.isEnabled("force-new-cluster"),
                         (int) numbers.inRange("heartbeat-interval", 100, 1, ELECTION_MILLIS_MAX),
                         (int) numbers.inRange("election-timeout", 1000, 1, ELECTION_MILLIS_MAX),

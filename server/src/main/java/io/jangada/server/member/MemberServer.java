@@ -10,6 +10,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
@@ -36,6 +37,7 @@ import io.jangada.server.etcd.state.ServerCounters;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
+import io.jangada.server.etcd.state.Version;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.http.ClientFrontend;
 import io.jangada.server.metrics.DurationHistogram;
@@ -78,6 +80,7 @@ public final class MemberServer implements AutoCloseable {
     private final LeaseRenewalBatcher leaseRenewals;
     private final AuthTokens tokens;
     private final AutoCompaction compaction;
+    private final ClusterVersionLog versionLog;
     private final ClientFrontend frontend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -91,6 +94,7 @@ public final class MemberServer implements AutoCloseable {
             LeaseRenewalBatcher leaseRenewals,
             AuthTokens tokens,
             AutoCompaction compaction,
+            ClusterVersionLog versionLog,
             ClientFrontend frontend) {
         this.config = config;
         this.node = node;
@@ -100,6 +104,7 @@ public final class MemberServer implements AutoCloseable {
         this.leaseRenewals = leaseRenewals;
         this.tokens = tokens;
         this.compaction = compaction;
+        this.versionLog = versionLog;
         this.frontend = frontend;
     }
 
@@ -165,6 +170,7 @@ public final class MemberServer implements AutoCloseable {
                     leaseRenewals,
                     tokens,
                     new AutoCompaction(replica, config.compaction()),
+                    new ClusterVersionLog(node, attributes, config.maxClusterVersion()),
                     frontend);
         } catch (StartupException refused) {
             watchDispatcher.close();
@@ -245,7 +251,10 @@ public final class MemberServer implements AutoCloseable {
                 memberView,
                 command -> Commands.encode(command, config.quotaBytes()),
                 new Replica.ReplicaSettings(
-                        config.quotaBytes(), config.requestBytesMax(), config.readMode()),
+                        config.quotaBytes(),
+                        config.requestBytesMax(),
+                        config.readMode(),
+                        config.maxClusterVersion()),
                 new TimeoutClassifier(() -> node.members().voters(), connected),
                 counters,
                 clusterId);
@@ -279,7 +288,8 @@ public final class MemberServer implements AutoCloseable {
                     transport,
                     System::nanoTime,
                     stop,
-                    attributes::name);
+                    attributes::name,
+                    VersionSupport.of(Version.JANGADA, config.maxClusterVersion()));
         } catch (UncheckedIOException unbound) {
             throw new StartupException(
                     "cannot listen for peers on " + MemberUrl.join(config.listenPeerUrls()),
@@ -340,6 +350,7 @@ public final class MemberServer implements AutoCloseable {
         while (!closing.get()) {
             if (tryLinearizableRead()
                     && (isPublished(clientUrls) || publishAttributes(clientUrls))) {
+                versionLog.start();
                 tokens.markCaughtUp();
                 health.setServing(true);
                 LOG.log(Level.INFO, "ready to serve client requests");
@@ -393,6 +404,7 @@ public final class MemberServer implements AutoCloseable {
         watchDispatcher.close();
         leaseRenewals.close();
         compaction.close();
+        versionLog.close();
         try (node) {
             frontend.close();
         } finally {

@@ -160,6 +160,14 @@ public final class MemberMetrics {
         Status status = replica.status();
         Stats stats = replica.stats();
         out.gauge(
+                "jangada_cluster_version",
+                "The cluster version that this member has applied.",
+                replica.clusterVersion());
+        out.gauge(
+                "jangada_max_cluster_version",
+                "The highest cluster version that this member's release and flags allow.",
+                replica.maxClusterVersion());
+        out.gauge(
                 "jangada_journal_size_in_bytes",
                 "Size of this member's write-ahead log on disk, in bytes.",
                 stats.journalBytes());

@@ -80,7 +80,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         .setRaftIndex(status.commitIndex())
                         .setRaftTerm(status.currentTerm())
                         .setRaftAppliedIndex(status.lastApplied())
-                        .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
+                        .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+                        .setJangadaVersion(Version.JANGADA)
+                        .setJangadaClusterVersion(replica.clusterVersion())
+                        .setJangadaMaxClusterVersion(replica.maxClusterVersion());
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
         } else if (!replica.hasCaughtUp()) {

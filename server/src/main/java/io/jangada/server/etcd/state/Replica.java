@@ -54,8 +54,10 @@ public final class Replica {
      * @param quotaBytes the storage quota; beyond it, commands that grow the store are rejected
      * @param commandBytesMax the largest encoded command
      * @param reads how linearizable reads are confirmed
+     * @param maxClusterVersion the highest cluster version that this member allows
      */
-    public record ReplicaSettings(long quotaBytes, int commandBytesMax, ReadMode reads) {}
+    public record ReplicaSettings(
+            long quotaBytes, int commandBytesMax, ReadMode reads, int maxClusterVersion) {}
 
     /**
      * @param store supplies the current store, which is replaced when the node restores a snapshot
@@ -178,6 +180,16 @@ public final class Replica {
 
     public long clusterId() {
         return clusterId;
+    }
+
+    /** See {@link Node#clusterVersion}. */
+    public int clusterVersion() {
+        return node.clusterVersion();
+    }
+
+    /** The highest cluster version to which this member lets the cluster rise. */
+    public int maxClusterVersion() {
+        return settings.maxClusterVersion();
     }
 
     public Status status() {

@@ -138,6 +138,11 @@ public final class ServerStateMachine implements StateMachine<Result> {
     }
 
     @Override
+    public void clusterVersionRaised(int version) {
+        database.clusterVersionRaised(version);
+    }
+
+    @Override
     public boolean maintain() {
         return database.maintain();
     }

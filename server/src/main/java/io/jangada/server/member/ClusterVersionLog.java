@@ -1,0 +1,124 @@
+package io.jangada.server.member;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Node;
+import io.jangada.node.VersionSupport;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.state.MemberAttributes;
+import io.jangada.server.etcd.state.StoreEventLog;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Logs the cluster version, the members that keep it from rising, and its rise. A thread polls the
+ * node for changes until the version is the highest that this release supports.
+ */
+final class ClusterVersionLog implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ClusterVersionLog.class.getName());
+    private static final long POLL_MILLIS = 250;
+
+    private final Node<?> node;
+    private final MemberAttributes attributes;
+    private final int allowed;
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    // Owned by the caller of start, and then by the polling thread.
+    private int loggedVersion;
+    private List<String> loggedHolders = List.of();
+
+    /**
+     * @param allowed the value of {@code --max-cluster-version}
+     */
+    ClusterVersionLog(Node<?> node, MemberAttributes attributes, int allowed) {
+        this.node = node;
+        this.attributes = attributes;
+        this.allowed = allowed;
+    }
+
+    /**
+     * Logs the current state, and from then on its changes. Call it when the member has caught up,
+     * because the version is too low while the log is replayed. Idempotent.
+     */
+    void start() {
+        if (started.getAndSet(true)) {
+            return;
+        }
+        logChanges();
+        if (loggedVersion < ClusterVersion.LATEST) {
+            Thread.ofPlatform().daemon().name("jangada-cluster-version").start(this::poll);
+        }
+    }
+
+    private void poll() {
+        try {
+            while (loggedVersion < ClusterVersion.LATEST
+                    && !closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                logChanges();
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void logChanges() {
+        int version = node.clusterVersion();
+        if (version != loggedVersion) {
+            logVersion(version);
+            loggedVersion = version;
+        }
+        List<String> holders = version < ClusterVersion.LATEST ? holders(version) : List.of();
+        if (!holders.isEmpty() && !holders.equals(loggedHolders)) {
+            LOG.log(
+                    Level.INFO,
+                    "the cluster version stays at " + version + ": " + String.join("; ", holders));
+        }
+        loggedHolders = holders;
+    }
+
+    private void logVersion(int version) {
+        if (loggedVersion == 0) {
+            LOG.log(Level.INFO, "the cluster version is " + version);
+        } else {
+            LOG.log(
+                    Level.INFO,
+                    "the cluster version rose from %d to %d; no member can go back to a release that does not support version %d"
+                            .formatted(loggedVersion, version, version));
+        }
+        if (version > allowed) {
+            LOG.log(
+                    Level.WARNING,
+                    "--max-cluster-version %d has no effect: the cluster version is already %d, and it never falls; remove the flag, or restore a backup from before the upgrade to go back"
+                            .formatted(allowed, version));
+        }
+    }
+
+    /** Describes each member that does not allow a version above {@code version}. */
+    private List<String> holders(int version) {
+        Map<ServerId, VersionSupport> advertised = node.memberVersions();
+        List<String> holders = new ArrayList<>();
+        for (ServerId member : node.members().all()) {
+            String label = StoreEventLog.label(attributes.name(member), member);
+            VersionSupport support = advertised.get(member);
+            if (support == null) {
+                holders.add(label + " has not connected");
+            } else if (support.highest() <= version) {
+                holders.add(label + " runs release " + support.release());
+            } else if (support.allowed() <= version) {
+                holders.add(label + " has --max-cluster-version " + support.allowed());
+            }
+        }
+        return holders;
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}
