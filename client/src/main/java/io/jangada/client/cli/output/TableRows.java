@@ -72,7 +72,10 @@ final class TableRows {
     static List<List<String>> statuses(List<EndpointStatus> results) {
         boolean hasVersions = hasVersions(results);
         return results.stream()
-                .map(result -> hasVersions ? concat(status(result), versions(result.versioned())) : status(result))
+                .map(result ->
+                        hasVersions
+                                ? concat(status(result), versions(result.versioned()))
+                                : status(result))
                 .toList();
     }
 

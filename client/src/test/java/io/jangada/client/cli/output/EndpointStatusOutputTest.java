@@ -20,18 +20,35 @@ import java.util.List;
 /** Jangada's versions follow etcdctl's columns and fields, and appear only if they are reported. */
 final class EndpointStatusOutputTest {
     private static final MemberStatus STATUS =
-            new MemberStatus(new Result.Header(1, 2, 3, 4), "3.6.5", "3.6.0", 10, 10, 50, 2, false, 7, 4, 7, List.of(), false, false, "");
+            new MemberStatus(
+                    new Result.Header(1, 2, 3, 4),
+                    "3.6.5",
+                    "3.6.0",
+                    10,
+                    10,
+                    50,
+                    2,
+                    false,
+                    7,
+                    4,
+                    7,
+                    List.of(),
+                    false,
+                    false,
+                    "");
     private static final EndpointStatus REPORTING =
             new EndpointStatus("a:1", new VersionedStatus(STATUS, "0.5.0", 1, 2));
     private static final EndpointStatus NOT_REPORTING =
             new EndpointStatus("b:1", new VersionedStatus(STATUS, "", 0, 0));
 
-    private static final String ETCD_CELLS = ", 2, 3.6.5, 3.6.0, 10 B, 10 B, 0%, 50 B, true, false, 4, 7, 7, , , false";
+    private static final String ETCD_CELLS =
+            ", 2, 3.6.5, 3.6.0, 10 B, 10 B, 0%, 50 B, true, false, 4, 7, 7, , , false";
 
     private static String print(String format, EndpointStatus... results) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CommandConsole console =
-                new CommandConsole(InputStream.nullInputStream(), out, OutputStream.nullOutputStream());
+                new CommandConsole(
+                        InputStream.nullInputStream(), out, OutputStream.nullOutputStream());
         ResultPrinter.of(format, false, false, console).endpointStatuses(List.of(results));
         return out.toString(UTF_8);
     }
@@ -39,7 +56,8 @@ final class EndpointStatusOutputTest {
     @Test
     void simpleFormatGivesEveryRowOfAMixedClusterTheSameCells() {
         assertThat(print("simple", REPORTING, NOT_REPORTING).lines())
-                .containsExactly("a:1" + ETCD_CELLS + ", 0.5.0, 1, 2", "b:1" + ETCD_CELLS + ", , , ");
+                .containsExactly(
+                        "a:1" + ETCD_CELLS + ", 0.5.0, 1, 2", "b:1" + ETCD_CELLS + ", , , ");
     }
 
     @Test
@@ -52,7 +70,8 @@ final class EndpointStatusOutputTest {
     void tableEndsWithTheVersions() {
         assertThat(print("table", REPORTING, NOT_REPORTING).replaceAll(" +", " "))
                 .contains(
-                        "| DOWNGRADE ENABLED | JANGADA VERSION | CLUSTER VERSION | MAX CLUSTER VERSION |\n",
+                        "| DOWNGRADE ENABLED | JANGADA VERSION | CLUSTER VERSION | MAX CLUSTER"
+                                + " VERSION |\n",
                         "| false | 0.5.0 | 1 | 2 |\n",
                         "| false | | | |\n");
     }
