@@ -26,8 +26,8 @@ import java.util.function.ToIntFunction;
  *     overload the member lowers this limit by itself; see {@link #proposalWaitMax}
  * @param proposalBytesMax the most bytes of commands that may be pending on this member
  * @param readsMax the most reads that may be pending on this member
- * @param commandBytesMax the largest command, in bytes; a larger one fails with {@link
- *     Reason#TOO_LARGE}
+ * @param commandBytesMax the largest command that this member may propose, in bytes; a larger one
+ *     fails with {@link Reason#TOO_LARGE}. See {@link #withCommandBytesMax}
  * @param framesMax the most received frames that may be queued, for each of three kinds of traffic:
  *     control messages, entries, and snapshot chunks
  * @param frameBytesMax the most payload bytes in those frames, for each kind
@@ -164,6 +164,36 @@ public record Config(
      */
     public Config withRequestTimeout(long nanos) {
         return with(nanos, blackBoxBytes, snapshots, priority);
+    }
+
+    /**
+     * Returns a copy with the given limit on the size of a command, and room for at least two
+     * pending commands of that size. Members may have different limits: each applies the others'
+     * commands whatever their size, and needs heap for twice that size to do so.
+     *
+     * <p>From cluster version 2 on, a command above 4 MiB is replicated in several log entries. It
+     * is still applied once and as a whole, and must arrive within {@link #requestTimeout}. Below
+     * that version a command must fit into one entry, or it fails with {@link Reason#TOO_LARGE};
+     * see {@link io.jangada.node.storage.Limits#payloadBytesMax} and {@link ClusterVersion}.
+     */
+    public Config withCommandBytesMax(int bytes) {
+        return new Config(
+                self,
+                members,
+                group,
+                core,
+                proposalsMax,
+                Math.max(proposalBytesMax, 2L * bytes),
+                readsMax,
+                bytes,
+                framesMax,
+                frameBytesMax,
+                applyBytesMax,
+                applyLagMax,
+                requestTimeout,
+                blackBoxBytes,
+                snapshots,
+                priority);
     }
 
     private Config with(

@@ -1,7 +1,9 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.Fragment;
 import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.SlowDiskDetector;
@@ -59,6 +61,9 @@ public final class Member<R> {
         /** No instrumentation. */
         public static final Instruments NONE = new Instruments(Probes.NONE, Observer.NONE);
     }
+
+    /** A larger command is split if the cluster version allows it, even if it fits an entry. */
+    private static final int UNSPLIT_BYTES_MAX = 4 << 20;
 
     private final Config config;
     private final Clock clock;
@@ -230,10 +235,13 @@ public final class Member<R> {
 
     /** See {@link Node#propose}. */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
+        boolean fragmented =
+                command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax())
+                        && clusterVersion() >= Fragment.CLUSTER_VERSION;
         PendingProposals.PendingProposal<R> pending =
                 new PendingProposals.PendingProposal<>(
-                        command, clock.now() + config.requestTimeout());
-        Reason refused = rejectionReason(command);
+                        command, clock.now() + config.requestTimeout(), fragmented);
+        Reason refused = rejectionReason(command, fragmented);
         if (refused == null) {
             refused = proposals.offer(pending);
         }
@@ -245,8 +253,14 @@ public final class Member<R> {
         return pending.future;
     }
 
-    private @Nullable Reason rejectionReason(Bytes command) {
-        if (command.size() > config.commandBytesMax()) {
+    /** The largest command that fits into one log entry. */
+    private int entryCommandBytesMax() {
+        return journal.payloadBytesMax() - ProposalId.BYTES;
+    }
+
+    private @Nullable Reason rejectionReason(Bytes command, boolean fragmented) {
+        if (command.size() > config.commandBytesMax()
+                || (!fragmented && command.size() > entryCommandBytesMax())) {
             return Reason.TOO_LARGE;
         }
         if (journal.isDiskFull()) {

@@ -291,6 +291,9 @@ public final class VirtualCluster {
     /** The apply limit for members that start from now on, or 0 for the default. */
     long applyBytesMax;
 
+    /** The command limit for members that start from now on, or 0 for the default of 64 KiB. */
+    int commandBytesMax;
+
     private long order;
 
     public VirtualCluster(long seed, int size) {
@@ -348,6 +351,9 @@ public final class VirtualCluster {
         Members first = members.isVoter(id) ? members : Members.NONE;
         Config defaults =
                 config(id, first, core).withSnapshots(snapshots).withPriority(this::priority);
+        if (commandBytesMax > 0) {
+            defaults = defaults.withCommandBytesMax(commandBytesMax);
+        }
         return applyBytesMax == 0
                 ? defaults
                 : new Config(

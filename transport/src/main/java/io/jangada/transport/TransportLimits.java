@@ -34,7 +34,7 @@ public record TransportLimits(
         Duration connectTimeout,
         int connectionsMax) {
 
-    /** The default limits. A frame of 16 MiB has room for the largest entry that etcd allows. */
+    /** The default limits. A frame of 16 MiB has room for the largest log entry. */
     public static final TransportLimits DEFAULT =
             new TransportLimits(
                     16 << 20,

@@ -246,6 +246,11 @@ public final class Journal implements AutoCloseable {
         return limits.payloadBytesMax();
     }
 
+    /** The queued bytes above which {@link #full} is true. */
+    public long queueBytesMax() {
+        return limits.queueBytesMax();
+    }
+
     /** Whether more than {@link Limits#queueBytesMax} bytes are queued for writing. */
     public boolean full() {
         return lanes().appender().isQueueFull();

@@ -75,6 +75,11 @@ public final class Applier<R> implements Part {
     private final Runnable wake;
     private final NodeState state;
     private DeduplicationTable deduplication = new DeduplicationTable();
+    private FragmentAssembler fragments = new FragmentAssembler();
+
+    /** The newest fragment of this member's incomplete command after the last batch, or null. */
+    private volatile @Nullable Fragment ownFragment;
+
     private final PriorityQueue<WaitingRead> waitingReads =
             new PriorityQueue<>(Comparator.comparingLong(WaitingRead::readIndex));
     private ArrayList<Work> incomingWork = new ArrayList<>();
@@ -272,12 +277,13 @@ public final class Applier<R> implements Part {
     private boolean restoreNextChunk(SnapshotChunkQueue chunks) {
         setActivity(Activity.LOADING, chunks.index());
         if (restorer == null) {
-            restorer =
+            Loader envelope =
                     SnapshotEnvelope.unwrap(
                             machine.restorer(),
                             snapshotTrigger,
                             state,
                             table -> deduplication = table);
+            restorer = FragmentSnapshot.unwrap(envelope, restored -> fragments = restored);
         }
         Bytes chunk = chunks.poll();
         if (chunk != null) {
@@ -300,6 +306,7 @@ public final class Applier<R> implements Part {
         proposals.onSnapshotRestored(deduplication.highestSequence(self, boot));
         machine.applied(chunks.index());
         lastApplied = chunks.index();
+        publishOwnFragment();
         inbox.report(new DriverInbox.EntriesApplied(lastApplied, 0));
         return true;
     }
@@ -331,8 +338,10 @@ public final class Applier<R> implements Part {
                         lastApplied,
                         image == null
                                 ? null
-                                : SnapshotEnvelope.wrap(
-                                        snapshotTrigger, deduplication, state, image)));
+                                : FragmentSnapshot.wrap(
+                                        fragments,
+                                        SnapshotEnvelope.wrap(
+                                                snapshotTrigger, deduplication, state, image))));
     }
 
     /**
@@ -389,6 +398,7 @@ public final class Applier<R> implements Part {
         lingerNanos = machine.linger();
         snapshotBytes = machine.snapshotBytes();
         lastApplied = index;
+        publishOwnFragment();
         inbox.report(new DriverInbox.EntriesApplied(index, bytes));
         if (snapshotDue) {
             setActivity(Activity.SNAPSHOTTING, index);
@@ -398,6 +408,7 @@ public final class Applier<R> implements Part {
     }
 
     private void apply(long index, Payload payload, List<Completion<R>> completions) {
+        fragments.discardIdle(index);
         switch (payload.kind()) {
             case NO_OP -> {}
             case CONFIGURATION -> {
@@ -411,22 +422,62 @@ public final class Applier<R> implements Part {
                     return;
                 }
                 ProposalId id = ProposalId.of(payload);
-                if (!deduplication.admit(id)) {
-                    countDuplicate();
-                    return;
-                }
-                if (id.boot() != boot || !id.member().equals(self)) {
-                    machine.applyWithoutResult(index, ProposalId.command(payload));
-                    return;
-                }
-                R result = machine.apply(index, ProposalId.command(payload));
-                PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
-                if (pending != null) {
-                    completions.add(
-                            new Completion<>(pending, new Outcome.Applied<>(index, result)));
+                if (Fragment.isMarked(id)) {
+                    applyFragment(index, payload, completions);
+                } else {
+                    applyCommand(index, id, ProposalId.command(payload), completions);
                 }
             }
         }
+    }
+
+    private void applyFragment(long index, Payload payload, List<Completion<R>> completions) {
+        Fragment fragment = Fragment.decode(payload);
+        if (fragment == null) {
+            return; // Every member drops it alike, as it does a sequence number of 0.
+        }
+        ProposalId id = fragment.id();
+        if (id.sequence() <= deduplication.highestSequence(id.member(), id.boot())) {
+            countDuplicate();
+            return;
+        }
+        Bytes command = fragments.add(index, fragment);
+        if (command != null) {
+            applyCommand(index, id, command, completions);
+        }
+    }
+
+    private void applyCommand(
+            long index, ProposalId id, Bytes command, List<Completion<R>> completions) {
+        if (!deduplication.admit(id)) {
+            countDuplicate();
+            return;
+        }
+        fragments.onCommand(id);
+        if (id.boot() != boot || !id.member().equals(self)) {
+            machine.applyWithoutResult(index, command);
+            return;
+        }
+        R result = machine.apply(index, command);
+        PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
+        if (pending != null) {
+            completions.add(new Completion<>(pending, new Outcome.Applied<>(index, result)));
+        }
+    }
+
+    private void publishOwnFragment() {
+        ownFragment = fragments.last(self);
+    }
+
+    /**
+     * Returns how many bytes of this boot's proposal {@code sequence} are applied as fragments; 0
+     * once it is complete. Any thread.
+     */
+    public int assembledBytes(long sequence) {
+        Fragment last = ownFragment;
+        return last != null && last.id().equals(new ProposalId(self, boot, sequence))
+                ? last.end()
+                : 0;
     }
 
     private void applyNodeCommand(NodeCommand command) {

@@ -134,7 +134,12 @@ public final class Driver<R> implements Part {
                         config.proposalsMax(),
                         config.proposalWaitMax(),
                         config.core().appendBytesMax());
-        this.forwarder = new ProposalForwarder<>(config, dependencies.boot(), proposals);
+        this.forwarder =
+                new ProposalForwarder<>(
+                        config,
+                        dependencies.boot(),
+                        proposals,
+                        new FragmentSender(config.core(), journal, applier::assembledBytes));
         this.membershipChanges =
                 new MembershipChanges(
                         dependencies.boot(),
@@ -270,7 +275,7 @@ public final class Driver<R> implements Part {
         List<DriverInbox.FrameReceived> forwards =
                 batcher.release(now, isLeader() ? lingerNanos : lingerNanos / 2);
         forwards.forEach(this::receive);
-        return forwarder.sendBatches(() -> leader != null && !journal.full(), this::step)
+        return forwarder.sendBatches(now, () -> leader != null && !journal.full(), this::step)
                 || !forwards.isEmpty();
     }
 

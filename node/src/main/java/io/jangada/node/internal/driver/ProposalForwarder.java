@@ -3,6 +3,7 @@ package io.jangada.node.internal.driver;
 import io.jangada.node.Config;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.apply.Fragment;
 import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
@@ -27,6 +28,7 @@ final class ProposalForwarder<R> {
     private final Config config;
     private final long boot;
     private final PendingProposals<R> proposals;
+    private final FragmentSender fragments;
 
     private final ArrayDeque<PendingProposal<R>> unsentQueue = new ArrayDeque<>();
 
@@ -39,7 +41,9 @@ final class ProposalForwarder<R> {
     private @Nullable Refusal rejection;
     private boolean sent;
 
-    ProposalForwarder(Config config, long boot, PendingProposals<R> proposals) {
+    ProposalForwarder(
+            Config config, long boot, PendingProposals<R> proposals, FragmentSender fragments) {
+        this.fragments = fragments;
         this.config = config;
         this.boot = boot;
         this.proposals = proposals;
@@ -48,6 +52,7 @@ final class ProposalForwarder<R> {
     /** Resends all sent proposals because they may be lost. Duplicates are harmless. */
     void resendAll() {
         resendCount = Integer.MAX_VALUE;
+        fragments.rewind();
     }
 
     /**
@@ -107,9 +112,16 @@ final class ProposalForwarder<R> {
      * disk is far behind: the other members can commit without that disk, so nothing else would
      * bound its queue.
      */
-    boolean sendBatches(SendCondition condition, BiConsumer<Input, List<Payload>> step) {
+    boolean sendBatches(long now, SendCondition condition, BiConsumer<Input, List<Payload>> step) {
         boolean worked = false;
         while (!blocked && !unsentQueue.isEmpty() && condition.canSend()) {
+            if (unsentQueue.element().fragmented) {
+                if (!sendFragment(now, step)) {
+                    break;
+                }
+                worked = true;
+                continue;
+            }
             List<PendingProposal<R>> batch = nextBatch();
             if (batch.isEmpty()) {
                 break;
@@ -129,6 +141,33 @@ final class ProposalForwarder<R> {
             worked |= finishBatch(batch);
         }
         return worked;
+    }
+
+    /**
+     * Sends the next fragment of the first queued proposal, and returns whether there was progress.
+     * The proposal stays first until it is applied or expires: a later one that overtook it would
+     * discard its fragments.
+     */
+    private boolean sendFragment(long now, BiConsumer<Input, List<Payload>> step) {
+        PendingProposal<R> pending = unsentQueue.element();
+        if (proposals.appliedSequence() >= pending.sequence) {
+            unsentQueue.remove();
+            return true;
+        }
+        ProposalId id = new ProposalId(config.self(), boot, pending.sequence);
+        Fragment fragment = fragments.next(id, pending.command, now);
+        if (fragment == null) {
+            return false;
+        }
+        Payload payload = fragment.encode();
+        sent = false;
+        step.accept(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
+        if (sent) {
+            pending.everSent = true;
+            fragments.onSent(fragment);
+        }
+        blocked = !sent;
+        return sent;
     }
 
     /** Tells whether a leader is known and the WAL's queue has room. */
@@ -172,7 +211,7 @@ final class ProposalForwarder<R> {
         long bytes = 0;
         while (batch.size() < config.core().appendEntriesMax()) {
             PendingProposal<R> next = unsentQueue.peek();
-            if (next == null) {
+            if (next == null || next.fragmented) {
                 break;
             }
             if (next.expired) {

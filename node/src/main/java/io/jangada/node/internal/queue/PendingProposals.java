@@ -28,6 +28,10 @@ public final class PendingProposals<R> {
     public static final class PendingProposal<R> {
         public final Bytes command;
         public final long deadline;
+
+        /** True if the command is split over several log entries. */
+        public final boolean fragmented;
+
         public final CompletableFuture<Outcome<R>> future = new CompletableFuture<>();
         public long sequence;
 
@@ -41,6 +45,11 @@ public final class PendingProposals<R> {
         private boolean done;
 
         public PendingProposal(Bytes command, long deadline) {
+            this(command, deadline, false);
+        }
+
+        public PendingProposal(Bytes command, long deadline, boolean fragmented) {
+            this.fragmented = fragmented;
             this.command = command;
             this.deadline = deadline;
         }

@@ -1,0 +1,79 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.internal.apply.Fragment;
+import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.storage.Journal;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Settings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.LongToIntFunction;
+
+/**
+ * Cuts this member's current large command into fragments, and decides which to send next. It is a
+ * go-back-N sender: a fragment counts as acknowledged when this member has applied it, and only a
+ * window of bytes may be unacknowledged. A large command therefore fills no queue on its way, and
+ * other members' commands pass between its fragments. Owned by the driver.
+ */
+final class FragmentSender {
+    /** A leader drops forwarded fragments while its WAL's queue is full, so several must fit. */
+    private static final int WINDOWS_PER_QUEUE = 4;
+
+    private final int partBytes;
+    private final long windowBytes;
+    private final long timeoutNanos;
+    private final LongToIntFunction assembledBytes;
+
+    private long sequence;
+    private int sentBytes;
+    private int acknowledgedBytes;
+
+    /** When a fragment was last acknowledged, or the first unacknowledged one was sent. */
+    private long progressAtNanos;
+
+    /**
+     * @param assembledBytes returns how much this member has applied of its command with the given
+     *     sequence number
+     */
+    FragmentSender(Settings core, Journal journal, LongToIntFunction assembledBytes) {
+        long payloadBytes = Math.min(core.appendBytesMax(), journal.payloadBytesMax());
+        this.partBytes = (int) Math.max(1, payloadBytes - Fragment.HEADER_BYTES);
+        this.windowBytes =
+                Math.clamp(journal.queueBytesMax() / WINDOWS_PER_QUEUE, 1, core.windowBytesMax());
+        this.timeoutNanos = core.electionTimeoutMin();
+        this.assembledBytes = assembledBytes;
+    }
+
+    /** Returns the fragment to send now, or null if the window is full or all were sent. */
+    @Nullable Fragment next(ProposalId id, Bytes command, long now) {
+        if (id.sequence() != sequence) {
+            sequence = id.sequence();
+            rewind();
+        }
+        int acknowledged = assembledBytes.applyAsInt(sequence);
+        if (acknowledged == acknowledgedBytes && now - progressAtNanos >= timeoutNanos) {
+            rewind();
+        }
+        if (acknowledged != acknowledgedBytes || sentBytes <= acknowledged) {
+            progressAtNanos = now;
+        }
+        acknowledgedBytes = acknowledged;
+        sentBytes = Math.max(sentBytes, acknowledged);
+        if (sentBytes == command.size() || sentBytes - acknowledged >= windowBytes) {
+            return null;
+        }
+        int end = sentBytes + Math.min(partBytes, command.size() - sentBytes);
+        return new Fragment(id, command.size(), sentBytes, command.slice(sentBytes, end));
+    }
+
+    /** Called when the log or the transport has accepted the result of {@link #next}. */
+    void onSent(Fragment fragment) {
+        sentBytes = fragment.offset() + fragment.part().size();
+    }
+
+    /** Continues at the first unacknowledged byte, because the fragments after it may be lost. */
+    void rewind() {
+        sentBytes = 0;
+    }
+}
