@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 /** Writes the varints and byte strings of a command or snapshot record into a growing buffer. */
 final class FieldEncoder {
 
-    private ByteBuffer target = ByteBuffer.allocate(256);
+    /** Room for the numbers after a large value, which would otherwise double the buffer. */
+    private static final int SPARE_BYTES = 256;
+
+    private ByteBuffer target = ByteBuffer.allocate(SPARE_BYTES);
 
     void oneByte(int number) {
         ensureCapacity(1).put((byte) number);
@@ -70,7 +73,7 @@ final class FieldEncoder {
 
     private ByteBuffer ensureCapacity(int size) {
         if (target.remaining() < size) {
-            int capacity = Math.max(2 * target.capacity(), target.position() + size);
+            int capacity = Math.max(2 * target.capacity(), target.position() + size + SPARE_BYTES);
             target = ByteBuffer.allocate(capacity).put(target.flip());
         }
         return target;

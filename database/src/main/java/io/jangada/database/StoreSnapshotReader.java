@@ -74,7 +74,11 @@ final class StoreSnapshotReader {
             readRecord(buffer.slice(start, size));
             buffer.position(start + size);
         }
-        buffer.compact();
+        if (buffer.position() > 0) {
+            buffer.compact();
+        } else { // Compacting would copy a large incomplete record onto itself, for each piece.
+            buffer.position(buffer.limit()).limit(buffer.capacity());
+        }
     }
 
     private void readRecord(ByteBuffer bytes) {
