@@ -68,7 +68,7 @@ final class FlagValuesTest {
                     snapshot-count | 10_000 | 10000
                     snapshot-count | 09 | 9
                     snapshot-count | 1e+06 | 1000000
-                    max-request-bytes | 4000000 | 4000000
+                    max-request-bytes | 10485760 | 10485760
                     max-learners | -1 | 0
                     max-concurrent-streams | 0 | 4294967295
                     max-concurrent-streams | 4294967295 | 4294967295
@@ -105,8 +105,6 @@ final class FlagValuesTest {
             delimiter = '|',
             textBlock =
                     """
-                    max-request-bytes | 10485760 | 4000000
-                    max-request-bytes | 18446744073709551615 | 4000000
                     max-request-bytes | 0 | 1
                     max-txn-ops | 0 | 1
                     max-txn-ops | 4294967296 | 2147483647

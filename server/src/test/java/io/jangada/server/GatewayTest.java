@@ -12,6 +12,7 @@ import io.grpc.stub.ServerCalls;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.gateway.JsonGateway;
 
 import org.junit.jupiter.api.AfterAll;
@@ -264,7 +265,9 @@ final class GatewayTest {
                         .build();
         try (Server server =
                 Server.builder()
-                        .service("prefix:/v3/", new JsonGateway(List.of(service), 1000))
+                        .service(
+                                "prefix:/v3/",
+                                new JsonGateway(List.of(service), 1000, RequestMemoryLimit.none()))
                         .build()) {
             server.start().join();
             URI at = URI.create("http://127.0.0.1:" + server.activeLocalPort() + "/v3/kv/range");

@@ -48,6 +48,7 @@ final class EndToEndCluster
     private final Client client;
     private final Client probe;
     private Path directory = Path.of("");
+    private List<String> jvmOptions = List.of();
 
     private EndToEndCluster(
             MemberEnvironment environment,
@@ -64,6 +65,13 @@ final class EndToEndCluster
     /** Returns a cluster whose members get these additional flags. */
     static EndToEndCluster of(String... flags) {
         return in(new MemberEnvironment.Loopback(), flags);
+    }
+
+    /** Returns a cluster whose members have this maximum heap, such as {@code 768m}. */
+    static EndToEndCluster withHeap(String heap, String... flags) {
+        EndToEndCluster cluster = of(flags);
+        cluster.jvmOptions = List.of("-Xmx" + heap);
+        return cluster;
     }
 
     /** Returns a cluster that runs in the given environment. */
@@ -191,6 +199,7 @@ final class EndToEndCluster
     List<String> command(int i, Path data) {
         List<String> command = new ArrayList<>(environment.commandPrefix(i));
         command.addAll(JangadaCommand.server());
+        command.addAll(command.indexOf("-cp"), jvmOptions);
         String client = scheme + endpoint(i);
         command.addAll(List.of("--name", name(i), "--data-dir", data.toString()));
         command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));

@@ -223,8 +223,9 @@ public final class KnownFlags {
                                     "max-request-bytes",
                                     "BYTES",
                                     "1572864, which is 1.5 MiB",
-                                    "Maximum size of a client request. Values above 4000000 are"
-                                            + " lowered to that."),
+                                    "Maximum size of a client request: at most 67108864, which is"
+                                            + " 64 MiB. Above 4000000 it needs cluster version 2"
+                                            + " and a heap of 20 times the value."),
                             new Flag(
                                     "max-concurrent-streams",
                                     "COUNT",

@@ -2,6 +2,7 @@ package io.jangada.server.config;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.kv.AutoCompaction;
+import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,11 @@ final class NumericFlags {
     /** The largest stream limit that HTTP/2 can announce. */
     static final long STREAMS_MAX = (1L << 32) - 1;
 
-    /**
-     * The largest request that fits into one log entry, with room for the envelope of the command.
-     */
-    private static final int REQUEST_BYTES_MAX = 4_000_000;
+    /** A larger request could hardly reach all members within the request timeout. */
+    private static final int REQUEST_BYTES_MAX = 64 << 20;
+
+    /** The copies of one request, which are most in JSON, must fit beside a full store. */
+    private static final int HEAP_BYTES_PER_REQUEST_BYTE = 20;
 
     private static final Duration PROGRESS_DEFAULT = Duration.ofMinutes(10);
     private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
@@ -73,8 +75,23 @@ final class NumericFlags {
         return used;
     }
 
-    int requestBytesMax() throws StartupException {
-        return (int) clamped("max-request-bytes", 1_572_864, 1, REQUEST_BYTES_MAX);
+    /**
+     * Lowers a limit that the heap cannot serve, because one request could then stop the member.
+     */
+    int requestBytesMax(long heapBytes) throws StartupException {
+        long wanted = clamped("max-request-bytes", 1_572_864, 1, REQUEST_BYTES_MAX);
+        long fits =
+                Math.max(
+                        Replica.UNSPLIT_COMMAND_BYTES_MAX, heapBytes / HEAP_BYTES_PER_REQUEST_BYTE);
+        if (wanted > fits) {
+            long neededMiB = Math.ceilDiv(wanted * HEAP_BYTES_PER_REQUEST_BYTE, 1 << 20);
+            warnings.add(
+                    ("--max-request-bytes %d needs a heap of %d MiB, but the heap has %d MiB; using"
+                                    + " %d. Enlarge the heap of every member, for example with"
+                                    + " JANGADA_JAVA_OPTS=-Xmx%dm")
+                            .formatted(wanted, neededMiB, heapBytes >> 20, fits, neededMiB));
+        }
+        return (int) Math.min(wanted, fits);
     }
 
     int maxClusterVersion() throws StartupException {

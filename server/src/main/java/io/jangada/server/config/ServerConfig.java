@@ -163,7 +163,7 @@ public record ServerConfig(
                         snapshots(numbers),
                         quota(numbers, warnings),
                         (int) numbers.clamped("max-txn-ops", 128, 1, Integer.MAX_VALUE),
-                        numbers.requestBytesMax(),
+                        numbers.requestBytesMax(Runtime.getRuntime().maxMemory()),
                         SecurityConfig.of(flags, directory, all, warnings),
                         numbers.streamsMax(),
                         numbers.keepaliveInterval(),

@@ -25,6 +25,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
+import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.auth.AuthService;
 import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
@@ -180,10 +181,11 @@ public final class Services {
     }
 
     /** Returns the services as JSON, at the paths of etcd's gateway. */
-    public JsonGateway gateway() {
+    public JsonGateway gateway(RequestMemoryLimit requestMemory) {
         return new JsonGateway(
                 definitions.stream().map(WatchBatchTransport::withSeparateMessages).toList(),
-                receiveBytesMax);
+                receiveBytesMax,
+                requestMemory);
     }
 
     /** Returns the services as gRPC. Wrap the result with {@link #withWatchBatching}. */

@@ -17,6 +17,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.jangada.server.admission.RequestMemoryLimit;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscriber;
@@ -45,9 +46,13 @@ public final class JsonGateway implements HttpService {
     /**
      * @param services the services, including their interceptors
      * @param messageBytesMax the size limit for a request in protobuf encoding
+     * @param memory limits the large requests of all calls together
      */
-    public JsonGateway(List<ServerServiceDefinition> services, int messageBytesMax) {
-        this.limits = new JsonRequestLimits(messageBytesMax);
+    public JsonGateway(
+            List<ServerServiceDefinition> services,
+            int messageBytesMax,
+            RequestMemoryLimit memory) {
+        this.limits = new JsonRequestLimits(messageBytesMax, memory);
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 methods.put(method.getMethodDescriptor().getFullMethodName(), method);

@@ -7,6 +7,8 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
+import io.jangada.server.admission.RequestMemoryLimit;
+import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -22,6 +24,8 @@ final class JsonRequestReader {
     private final ServerCall.Listener<?> listener;
     private final boolean singleRequest;
     private final JsonSplitter splitter;
+    private final RequestMemoryLimit.Reservation memory;
+    private boolean overloaded;
     private @Nullable Subscription source;
     private boolean reading;
     private long demand;
@@ -39,6 +43,7 @@ final class JsonRequestReader {
         this.context = context;
         this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
         this.splitter = new JsonSplitter(limits.textBytes());
+        this.memory = limits.memory().reserve(context);
         JsonCall<Message, Message> json =
                 new JsonCall<>(
                         method.getMethodDescriptor(), out, limits.messageBytes(), this::addDemand);
@@ -68,8 +73,19 @@ final class JsonRequestReader {
     }
 
     void add(byte[] chunk) {
-        splitter.add(chunk);
+        receive(chunk);
         readMore();
+    }
+
+    private void receive(byte[] chunk) {
+        if (singleRequest
+                && !deliveredAny
+                && !splitter.isTooLarge()
+                && !memory.tryAdd(chunk.length)) {
+            overloaded = true;
+            splitter.discard();
+        }
+        splitter.add(chunk);
     }
 
     /**
@@ -77,7 +93,7 @@ final class JsonRequestReader {
      * malformed.
      */
     void addLast(byte[] chunk) {
-        splitter.add(chunk);
+        receive(chunk);
         splitter.end();
         readMore();
     }
@@ -139,6 +155,11 @@ final class JsonRequestReader {
             // are still sending.
             finished = true;
             call.rejectTooLarge();
+            return;
+        }
+        if (overloaded) {
+            finished = true;
+            call.close(EtcdError.TOO_MANY_REQUESTS.exception().getStatus(), new Metadata());
             return;
         }
         if (inputEnded && !deliveredAny) {

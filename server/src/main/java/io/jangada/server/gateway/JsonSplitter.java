@@ -11,7 +11,7 @@ final class JsonSplitter {
     static final int DEPTH_MAX = 1000;
 
     private final int bytesMax;
-    private final ByteArrayOutputStream current = new ByteArrayOutputStream();
+    private ByteArrayOutputStream current = new ByteArrayOutputStream();
     private byte[] chunk = {};
     private int position;
     private boolean endOfInput;
@@ -60,6 +60,12 @@ final class JsonSplitter {
         skipping = true;
     }
 
+    /** Ignores the incomplete object too, and frees its memory. */
+    void discard() {
+        current = new ByteArrayOutputStream();
+        skipRest();
+    }
+
     /** Returns the next object, or null if no complete one is available. */
     @Nullable String next() {
         if (!skipping && scan()) {
@@ -81,8 +87,7 @@ final class JsonSplitter {
             skipRest();
         } else if (!ended && position < chunk.length) {
             tooLarge = true;
-            current.reset();
-            skipRest();
+            discard();
         }
         return ended;
     }
@@ -108,7 +113,7 @@ final class JsonSplitter {
 
     private String take() {
         String text = current.toString(StandardCharsets.UTF_8);
-        current.reset();
+        current = new ByteArrayOutputStream(); // reset() would keep a large buffer.
         depth = 0;
         return text;
     }

@@ -15,12 +15,16 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerPort;
 
 import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.direct.UnaryFastPath;
 import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.gateway.JsonGateway;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
 import io.netty.channel.ChannelOption;
@@ -94,8 +98,12 @@ public final class ClientFrontend implements AutoCloseable {
             throws StartupException {
         List<Server> servers = new ArrayList<>();
         ClientConnections connections = new ClientConnections();
+        // Counting takes time in every call, so only a member that accepts large requests does it.
+        boolean largeRequests = config.requestBytesMax() > Replica.UNSPLIT_COMMAND_BYTES_MAX;
+        RequestMemoryLimit requestMemory =
+                largeRequests ? RequestMemoryLimit.ofHeap() : RequestMemoryLimit.none();
         SortedMap<String, HttpService> httpServices =
-                plainHttpServices(config.http(), services, healthEndpoints);
+                plainHttpServices(config.http(), services.gateway(requestMemory), healthEndpoints);
         List<MemberUrl> httpUrls = config.http().urls();
         ServerBuilder clients =
                 builder(
@@ -107,6 +115,13 @@ public final class ClientFrontend implements AutoCloseable {
         clients.service(
                 services.grpc(),
                 Services::withWatchBatching,
+                grpc ->
+                        largeRequests
+                                ? requestMemory.decorate(
+                                        grpc,
+                                        bufferedBytesMax(config),
+                                        EtcdError.TOO_MANY_REQUESTS.exception())
+                                : grpc,
                 admission::decorate,
                 new UnaryFastPath(services.kvService(), admission)::decorate,
                 ClientFrontend::requireHttp2,
@@ -149,11 +164,11 @@ public final class ClientFrontend implements AutoCloseable {
     /** Returns the health endpoints and the JSON gateway by path, behind the CORS policy. */
     private static SortedMap<String, HttpService> plainHttpServices(
             HttpConfig settings,
-            Services services,
+            JsonGateway gateway,
             SortedMap<String, HttpService> healthEndpoints) {
         SortedMap<String, HttpService> all = new TreeMap<>(healthEndpoints);
         if (settings.gatewayEnabled()) {
-            HttpService json = services.gateway().withWebSockets();
+            HttpService json = gateway.withWebSockets();
             all.put("prefix:/v3/", json);
             all.put("prefix:/v3beta/", json);
         }
@@ -244,7 +259,7 @@ public final class ClientFrontend implements AutoCloseable {
      */
     private static ServerBuilder applyLimits(ServerBuilder builder, ServerConfig config) {
         return builder.requestTimeoutMillis(0)
-                .maxRequestLength(BUFFERED_REQUEST_FACTOR * config.receiveBytesMax())
+                .maxRequestLength(bufferedBytesMax(config))
                 .idleTimeoutMillis(0)
                 .pingInterval(config.keepaliveInterval())
                 .http2MaxStreamsPerConnection(config.streamsMax())
@@ -260,6 +275,10 @@ public final class ClientFrontend implements AutoCloseable {
                 .unloggedExceptionsReportInterval(Duration.ZERO)
                 .disableServerHeader()
                 .disableDateHeader();
+    }
+
+    private static long bufferedBytesMax(ServerConfig config) {
+        return BUFFERED_REQUEST_FACTOR * config.receiveBytesMax();
     }
 
     /**

@@ -72,6 +72,9 @@ public final class MemberServer implements AutoCloseable {
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long NOT_READY_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The member's own commands are not requests, so a low request limit must not reject them. */
+    private static final int NODE_COMMAND_BYTES_MIN = 4 << 20;
+
     private final ServerConfig config;
     private final Node<Result> node;
     private final Replica replica;
@@ -266,6 +269,7 @@ public final class MemberServer implements AutoCloseable {
         return io.jangada.node.Config.of(
                         bootstrap.memberId(), bootstrap.initialConfiguration(), core)
                 .withSnapshots(config.snapshots())
+                .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);
     }
 

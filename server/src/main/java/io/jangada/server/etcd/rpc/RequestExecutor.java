@@ -153,6 +153,7 @@ public final class RequestExecutor {
             CallContext call, StreamObserver<?> out, AppliedCallback onSuccess) {
         long startNanos = System.nanoTime();
         Status before = replica.status();
+        boolean limitHeld = replica.isRequestLimitHeld();
         return outcome ->
                 call.eventLoop()
                         .execute(() -> {
@@ -161,6 +162,11 @@ public final class RequestExecutor {
                                         out.onError(EtcdError.of(reason).exception());
                                 case Outcome.Applied<Result>(long index, Result.Answer result) ->
                                         onSuccess.onApplied(index, result);
+                                case Outcome.Refused<Result>(Reason reason)
+                                        when reason == Reason.TOO_LARGE && limitHeld ->
+                                        out.onError(
+                                                EtcdError.TOO_LARGE_FOR_CLUSTER_VERSION
+                                                        .exception());
                                 case Outcome.Refused<Result>(Reason reason) ->
                                         out.onError(
                                                 errorFor(reason, startNanos, before).exception());

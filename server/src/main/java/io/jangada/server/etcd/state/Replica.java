@@ -38,6 +38,12 @@ import java.util.function.Supplier;
  * reads. Thread-safe. Callbacks run on the apply thread, so they must be short.
  */
 public final class Replica {
+    /** The largest command at cluster version 1, where the node cannot split one over entries. */
+    public static final int UNSPLIT_COMMAND_BYTES_MAX = 4_000_000;
+
+    /** The cluster version from which the node splits large commands. */
+    public static final int SPLIT_COMMANDS_VERSION = 2;
+
     private final Node<Result> node;
     private final Supplier<Store> store;
     private final MemberView memberView;
@@ -103,11 +109,18 @@ public final class Replica {
 
     /** Proposes a command that is already encoded. */
     public void proposeEncoded(Bytes bytes, Consumer<Outcome<Result>> callback) {
-        if (bytes.size() > settings.commandBytesMax()) {
+        if (bytes.size() > settings.commandBytesMax()
+                || (bytes.size() > UNSPLIT_COMMAND_BYTES_MAX && isRequestLimitHeld())) {
             callback.accept(new Outcome.Refused<>(Reason.TOO_LARGE));
         } else {
             propose(bytes, callback);
         }
+    }
+
+    /** Whether the cluster version keeps the size of requests below the configured limit. */
+    public boolean isRequestLimitHeld() {
+        return settings.commandBytesMax() > UNSPLIT_COMMAND_BYTES_MAX
+                && node.clusterVersion() < SPLIT_COMMANDS_VERSION;
     }
 
     private void propose(Bytes command, Consumer<Outcome<Result>> callback) {
