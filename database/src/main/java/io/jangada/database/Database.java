@@ -94,6 +94,7 @@ public final class Database implements StateMachine<Result> {
      * Starts to keep the order of events in snapshots. Members that have restored a snapshot have
      * the earlier events in key order, so all members adopt that order for them.
      */
+    @Override
     public void clusterVersionRaised(int version) {
         if (version >= EVENT_ORDER_CLUSTER_VERSION && !keepsEventOrder) {
             keepsEventOrder = true;
