@@ -5,6 +5,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public final class Inspection {
     private long revision;
     private long compactRevision;
     private long keys;
-    private int clusterVersion = 1;
+    private int clusterVersion = ClusterVersion.INITIAL;
     private boolean live;
     private @Nullable Key key;
 

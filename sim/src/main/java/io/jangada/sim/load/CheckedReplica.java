@@ -83,6 +83,11 @@ final class CheckedReplica implements StateMachine<Result> {
     }
 
     @Override
+    public void clusterVersionRaised(int version) {
+        database.clusterVersionRaised(version);
+    }
+
+    @Override
     public boolean maintain() {
         return database.maintain();
     }
