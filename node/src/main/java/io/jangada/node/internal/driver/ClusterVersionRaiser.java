@@ -15,36 +15,49 @@ import java.util.function.Predicate;
  *
  * <p>Every member of the latest configuration must allow the version, learners too. An
  * advertisement alone may be stale, because its member may have stopped in order to go back to its
- * old release. The leader therefore starts a confirmation round when all advertisements allow the
- * version, and proposes only if every member answers a heartbeat during that round.
+ * old release. When all advertisements allow the version, the leader therefore starts an attempt,
+ * and proposes only if every member answers a heartbeat that was sent during that attempt.
  */
 final class ClusterVersionRaiser {
     private final ServerId self;
     private final NodeState state;
     private final VersionTracker versions;
-    private final long roundNanos;
+    private final long attemptNanos;
+    private final Runnable startReadRound;
 
-    /** The members that have answered a heartbeat in the current round. */
+    /** The members that have answered a heartbeat of the current attempt. */
     private final Set<ServerId> confirmed = new TreeSet<>();
 
-    private boolean inRound;
-    private long roundStartNanos;
+    private boolean attempting;
+    private long attemptStartNanos;
+
+    /** The last heartbeat that this member sent, and the last one before the current attempt. */
+    private Message.Heartbeat lastSent = new Message.Heartbeat(0, 0, 0, 0);
+
+    private Message.Heartbeat beforeAttempt = lastSent;
 
     /** The version that this member has proposed since it became the leader, or 0. */
     private int proposedVersion;
 
     /**
-     * @param roundNanos how long a round lasts before its confirmations are discarded
+     * @param attemptNanos how long an attempt lasts before its confirmations are discarded
+     * @param startReadRound makes the core send heartbeats with a new round number
      */
-    ClusterVersionRaiser(ServerId self, NodeState state, VersionTracker versions, long roundNanos) {
+    ClusterVersionRaiser(
+            ServerId self,
+            NodeState state,
+            VersionTracker versions,
+            long attemptNanos,
+            Runnable startReadRound) {
         this.self = self;
         this.state = state;
         this.versions = versions;
-        this.roundNanos = roundNanos;
+        this.attemptNanos = attemptNanos;
+        this.startReadRound = startReadRound;
     }
 
     void onLeaderChanged() {
-        inRound = false;
+        attempting = false;
         proposedVersion = 0;
     }
 
@@ -53,11 +66,22 @@ final class ClusterVersionRaiser {
         confirmed.remove(peer);
     }
 
-    /** A heartbeat response counts because it comes on the connection that advertises. */
-    void onMessage(ServerId from, Message message) {
-        if (inRound && message instanceof Message.HeartbeatReply) {
+    void onSent(Message message) {
+        if (message instanceof Message.Heartbeat heartbeat) {
+            lastSent = heartbeat;
+        }
+    }
+
+    void onReceived(ServerId from, Message message) {
+        if (attempting && message instanceof Message.HeartbeatReply reply && isFresh(reply)) {
             confirmed.add(from);
         }
+    }
+
+    private boolean isFresh(Message.HeartbeatReply reply) {
+        return reply.term() == beforeAttempt.term()
+                ? reply.round() > beforeAttempt.round()
+                : reply.term() > beforeAttempt.term();
     }
 
     /**
@@ -72,18 +96,24 @@ final class ClusterVersionRaiser {
         }
         int version = versions.allowedByAll(members, 0);
         if (version <= Math.max(state.clusterVersion(), proposedVersion)) {
-            inRound = false;
+            attempting = false;
             return;
         }
-        if (!inRound || now - roundStartNanos > roundNanos) {
-            inRound = true;
-            roundStartNanos = now;
-            confirmed.clear();
-            confirmed.add(self);
+        if (!attempting || now - attemptStartNanos > attemptNanos) {
+            startAttempt(now);
         }
         if (confirmed.containsAll(members.all())
                 && propose.test(NodeState.raiseCommand(version, members).toPayload())) {
             proposedVersion = version;
         }
+    }
+
+    private void startAttempt(long now) {
+        attempting = true;
+        attemptStartNanos = now;
+        beforeAttempt = lastSent;
+        confirmed.clear();
+        confirmed.add(self);
+        startReadRound.run();
     }
 }

@@ -151,7 +151,8 @@ public final class Driver<R> implements Part {
                         config.self(),
                         applier.state(),
                         versions,
-                        config.core().electionTimeoutMin());
+                        config.core().electionTimeoutMin(),
+                        this::startReadRound);
         this.removedMembers = new RemovedMemberGuard(applier.state(), inbox::publishRemoved);
         this.membership =
                 new MembershipTracker(
@@ -284,6 +285,10 @@ public final class Driver<R> implements Part {
         return isLeader() && applier.lastApplied() >= termStartIndex;
     }
 
+    private void startReadRound() {
+        var _ = reads.offerWithoutApply();
+    }
+
     /** Appends a node command to the leader's log. Returns false if that is not possible now. */
     private boolean proposeNodeCommand(Payload payload) {
         long before = raft.status().lastLogIndex();
@@ -406,8 +411,8 @@ public final class Driver<R> implements Part {
 
     private void receive(DriverInbox.FrameReceived received) {
         Frame frame = received.frame();
-        versionRaiser.onMessage(received.from(), frame.message());
         if (screenMessage(received.from(), frame.message(), frame.payloads())) {
+            versionRaiser.onReceived(received.from(), frame.message());
             step(new Input.Receive(received.from(), frame.message()), frame.payloads());
         }
     }
@@ -535,6 +540,7 @@ public final class Driver<R> implements Part {
     }
 
     private void send(ServerId to, Message message, List<Payload> payloads) {
+        versionRaiser.onSent(message);
         switch (message) {
             case Message.AppendEntries append -> {
                 if (!sender.send(to, append)) {
