@@ -12,6 +12,7 @@ import io.jangada.sim.nemesis.MidOperationCrashRow;
 import io.jangada.sim.nemesis.OneWayPartitionRow;
 import io.jangada.sim.nemesis.PartialPartitionRow;
 import io.jangada.sim.nemesis.PausedLeaderRow;
+import io.jangada.sim.nemesis.RollingUpgradeRow;
 import io.jangada.sim.nemesis.SlowDiskRow;
 import io.jangada.sim.nemesis.SnapshotInterruptionRow;
 import io.jangada.sim.seed.ClusterPowerCutRow;
@@ -81,7 +82,10 @@ record RowResult(
                             Map.entry(21, () -> new ClockFaultRow(SEEDS)),
                             Map.entry(22, () -> new MembershipChurnRow(CHANGE_RUNS)),
                             Map.entry(23, () -> new LeadershipTransferRow(SEEDS)),
-                            Map.entry(25, () -> new SnapshotInterruptionRow(1, 1))));
+                            Map.entry(25, () -> new SnapshotInterruptionRow(1, 1)),
+                            Map.entry(
+                                    26,
+                                    () -> new RollingUpgradeRow(RollingUpgradeRow.RUNS_REQUIRED))));
 
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();

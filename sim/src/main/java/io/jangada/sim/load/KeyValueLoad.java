@@ -91,6 +91,11 @@ public final class KeyValueLoad implements Workload<Result> {
         }
 
         @Override
+        public void clusterVersionRaised(int version) {
+            database.clusterVersionRaised(version);
+        }
+
+        @Override
         public Image snapshot() {
             return database.snapshot();
         }

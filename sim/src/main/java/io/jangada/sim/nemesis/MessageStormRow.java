@@ -52,9 +52,13 @@ public final class MessageStormRow implements ScoreboardRow {
         return ScoreboardRow.forEachSeed(seeds, this::run);
     }
 
-    private void run(long seed, RowTally tally) {
-        long end = FaultScenarioRun.SECOND + minutes * MINUTE;
-        Trouble storm = new Trouble.Storm(FaultScenarioRun.SECOND, end, LOST, TWICE, LATE);
+    /** Returns this row's faults, which start after one second. */
+    static Trouble storm(long lengthNanos) {
+        return new Trouble.Storm(FaultScenarioRun.SECOND, lengthNanos, LOST, TWICE, LATE);
+    }
+
+    /** Returns a cluster of three or five members whose messages do not keep their order. */
+    static Setup setup(long seed, long lengthNanos) {
         Setup.Pace pace =
                 new Setup.Pace(
                         1_000,
@@ -64,10 +68,15 @@ public final class MessageStormRow implements ScoreboardRow {
                         FaultScenarioRun.MS / 10,
                         5 * FaultScenarioRun.MS,
                         false);
-        KeyValueLoad.Size lightLoad = new KeyValueLoad.Size(2, 4, FaultScenarioRun.SECOND, 256);
         int members = seed % 2 == 0 ? 5 : 3;
-        Setup setup = FaultScenarioRun.setup(members, FaultScenarioRun.CORE, pace, end);
-        FaultScenarioRun result = FaultScenarioRun.of(seed, setup, lightLoad, List.of(storm));
+        return FaultScenarioRun.setup(members, FaultScenarioRun.CORE, pace, lengthNanos);
+    }
+
+    private void run(long seed, RowTally tally) {
+        long end = FaultScenarioRun.SECOND + minutes * MINUTE;
+        KeyValueLoad.Size lightLoad = new KeyValueLoad.Size(2, 4, FaultScenarioRun.SECOND, 256);
+        FaultScenarioRun result =
+                FaultScenarioRun.of(seed, setup(seed, end), lightLoad, List.of(storm(end)));
         tally.count(RUNS);
         tally.recordMax(MINUTES, minutes);
         if (!result.checkSafety(tally, "storm")) {

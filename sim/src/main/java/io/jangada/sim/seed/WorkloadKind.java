@@ -17,12 +17,15 @@ public enum WorkloadKind {
     /** {@link io.jangada.sim.load.KeyValueLoad}. */
     KEY_VALUE,
     /** {@link DatabaseLoad}. */
-    DATABASE;
+    DATABASE,
+    /** {@link #KEY_VALUE} during a rolling upgrade; see {@link World#withRollingUpgrade}. */
+    ROLLING_UPGRADE;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
         return switch (this) {
             case KEY_VALUE -> scene.world();
+            case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
             case DATABASE ->
                     new World<>(
                             scene.seed(),
@@ -48,11 +51,12 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value or database".formatted(word)));
+                                "no such workload: %s; use key-value, database or rolling-upgrade"
+                                        .formatted(word)));
     }
 
     /** The workloads that each seed of {@code family} runs unless the user names one. */
     public static List<WorkloadKind> defaults(Family family) {
-        return family == Family.MIX ? List.of(values()) : List.of(KEY_VALUE);
+        return family == Family.MIX ? List.of(KEY_VALUE, DATABASE) : List.of(KEY_VALUE);
     }
 }

@@ -120,13 +120,24 @@ final class HandshakeSimulation {
         }
     }
 
+    /** Whether the member on {@code host} refuses {@code peer} whatever its hello says. */
+    boolean refusesAsRemoved(SimHost<?> host, ServerId peer) {
+        Endpoint endpoint = started.get(host.id);
+        Member<?> member = host.member();
+        return endpoint != null
+                && member != null
+                && endpoint.handshake.isKnownRemoved(peer, member.receiver());
+    }
+
     private void hello(Endpoint from, ServerId to) {
         Endpoint peer = host(to).isUp() ? started.get(to) : wiped.get(to);
         Member<?> member = host(from.id).member();
         if (peer == null || member == null || !isConnected(from.id, to)) {
             return;
         }
-        switch (answer(peer, from)) {
+        switch (refusesAsRemoved(host(to), from.id)
+                ? PeerHandshake.Verdict.REMOVED
+                : answer(peer, from)) {
             case MEMBER -> peer.remembered.put(from.id, from.incarnation);
             case STRANGER -> peer.peers.add(from.id);
             case REMOVED -> {

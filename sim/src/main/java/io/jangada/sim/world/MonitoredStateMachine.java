@@ -1,5 +1,6 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -23,6 +24,7 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     private final ServerId id;
     private long state = 1;
     private long index;
+    private int clusterVersion = ClusterVersion.INITIAL;
 
     /**
      * The digest of a restored snapshot that is not yet reported, because its index arrives
@@ -64,6 +66,7 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
 
     @Override
     public void clusterVersionRaised(int version) {
+        clusterVersion = version;
         machine.clusterVersionRaised(version);
     }
 
@@ -74,6 +77,7 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
 
     private void record(long index, Bytes command, long resultDigest) {
         state = (state * 31 + command.hashCode()) * 31 + resultDigest;
+        state += clusterVersion - ClusterVersion.INITIAL;
         state = state ^ (state >>> 31) ^ index;
         oracle.applied(id, index, command, state == 0 ? 1 : state);
         checkUserInvariant("after entry " + index);

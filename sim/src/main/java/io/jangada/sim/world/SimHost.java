@@ -227,7 +227,8 @@ final class SimHost<R> {
                         memberRandom,
                         new StopHandler(),
                         wakes,
-                        WitnessObserver.instruments(world, this));
+                        WitnessObserver.instruments(world, this),
+                        world.versionsAtStart(this));
         member = started;
         agents.add(started.driver());
         agents.add(started.applier());

@@ -9,6 +9,7 @@ import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.HardState;
@@ -103,6 +104,7 @@ public final class World<R> {
 
     private @Nullable Consumer<String> traceSink;
     private Witness witness = Witness.NONE;
+    private @Nullable RollingUpgrade upgrade;
 
     /**
      * Creates a simulation that has not run yet.
@@ -177,12 +179,26 @@ public final class World<R> {
     }
 
     /**
+     * Upgrades the members one by one during the fault phase, from a release that supports only
+     * {@link io.jangada.node.ClusterVersion#INITIAL} to one that lets the cluster version rise.
+     * Some go back to the old release meanwhile. Returns this object.
+     */
+    public World<R> withRollingUpgrade() {
+        Choice choice = KeyedRandom.of(seed, "upgrade", 0);
+        upgrade = new RollingUpgrade(this, choice, new ClusterVersionCheck(this, members));
+        return this;
+    }
+
+    /**
      * Runs the simulation on the calling thread, to the end or to the first violation. Call it
      * once.
      */
     public Run run() {
         hosts.forEach(SimHost::start);
         handshakes.round();
+        if (upgrade != null) {
+            upgrade.begin();
+        }
         eventQueue.after(setup.core().electionTimeoutMin(), () -> workload.start(new ClientView()));
         for (Trouble fault : faults) {
             eventQueue.at(fault.at(), () -> faultInjector.inject(fault));
@@ -306,11 +322,19 @@ public final class World<R> {
                 of -> setup.changes() ? (int) (of.value() % 4) : 0);
     }
 
+    /** Returns the versions of the process that {@code host} is starting. */
+    VersionSupport versionsAtStart(SimHost<R> host) {
+        return upgrade == null ? VersionSupport.DEFAULT : upgrade.onStart(host);
+    }
+
     Member.Instruments instruments(SimHost<R> host) {
         return new Member.Instruments(
                 probe -> coverage.count("probe " + probe),
                 (raft, input, payloads, outputs) -> {
                     oracle.stepped(host.id, raft, input, payloads, outputs);
+                    if (upgrade != null) {
+                        upgrade.check().onStep(host, raft, input, payloads, outputs);
+                    }
                     stateCoverage.stepped(host.number, input, raft.status());
                     recoveryCheck.checkWorstPowerCut(host, outputs);
                     if (input instanceof Input.Compact(long upTo)) {
@@ -357,6 +381,9 @@ public final class World<R> {
 
     void crashed(SimHost<R> host) {
         oracle.crashed(host.id);
+        if (upgrade != null) {
+            upgrade.check().onCrash(host);
+        }
         stateCoverage.crashed(host.number);
     }
 
@@ -378,17 +405,22 @@ public final class World<R> {
     void onAgentRun(SimHost<R> host, int part) {
         mixIntoTraceHash(host.number * 16L + part);
         startups.check(host);
+        if (upgrade != null) {
+            upgrade.check().onAgentRun(host);
+        }
     }
 
     /** Handles a member that has stopped itself: ends its process and restarts it later. */
     void onFatal(SimHost<R> host, String reason) {
         trace(host.id, "stops itself:", reason);
         coverage.count("member stopped itself");
-        if (!host.diskFaults.hasFaulted() && !host.corrupted) {
+        boolean tooOld = upgrade != null && upgrade.acceptStop(host, reason);
+        if (!tooOld && !host.diskFaults.hasFaulted() && !host.corrupted) {
             oracle.report("I23", host.id + " stopped itself without a disk fault: " + reason);
         }
         long since = Math.max(host.diskFaults.faultReportedAt(), host.pausedUntil());
-        if (host.diskFaults.hasFaulted()
+        if (!tooOld
+                && host.diskFaults.hasFaulted()
                 && !host.corrupted
                 && eventQueue.now() - since > STOP_DEADLINE_NANOS) {
             coverage.count("member stopped itself late");
@@ -406,6 +438,12 @@ public final class World<R> {
     void send(SimHost<R> from, ServerId to, Frame frame) {
         oracle.sent(from.id, frame);
         from.crashPoints.onSend(to, frame);
+        if (upgrade != null) {
+            upgrade.check().onSend(from, frame);
+            if (!upgrade.connect(from, to)) {
+                return;
+            }
+        }
         network.send(from.number, (int) to.value() - 1, codec.transmit(frame));
     }
 

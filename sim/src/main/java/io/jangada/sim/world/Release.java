@@ -1,0 +1,24 @@
+package io.jangada.sim.world;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.VersionSupport;
+
+/** What a host runs during a {@link RollingUpgrade}. */
+enum Release {
+    /** Supports only the initial cluster version, and stops at anything newer. */
+    OLD(VersionSupport.UNADVERTISED),
+    /** Supports the latest version, but holds the cluster at the initial one. */
+    HELD(VersionSupport.of("new", ClusterVersion.INITIAL)),
+    NEW(VersionSupport.of("new", ClusterVersion.LATEST));
+
+    @SuppressWarnings("ImmutableEnumChecker") // A record of a string and numbers.
+    private final VersionSupport support;
+
+    Release(VersionSupport support) {
+        this.support = support;
+    }
+
+    VersionSupport support() {
+        return support;
+    }
+}
