@@ -100,8 +100,11 @@ final class ForeignDataCheckTest {
                 .isInstanceOf(StartupException.class)
                 .hasMessageStartingWith(
                         "--data-dir " + data() + " holds the data of another server, etcd (")
-                .hasMessageContaining("make-mirror");
-        assertToolsRefuse(data(), "the data of another server, etcd", "make-mirror");
+                .hasMessageContaining(
+                        "`jangada snapshot restore etcd-snapshot.db --data-dir "
+                                + data()
+                                + ".jangada ");
+        assertToolsRefuse(data(), "the data of another server, etcd", "snapshot restore");
         assertThat(contents()).isEqualTo(before);
     }
 

@@ -12,14 +12,17 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** An etcd process, as the reference for what tests expect of Jangada. */
 final class RealEtcd implements AutoCloseable {
     private final Process process;
     private final ManagedChannel channel;
+    private final int port;
 
-    private RealEtcd(Process process, ManagedChannel channel) {
+    private RealEtcd(Process process, ManagedChannel channel, int port) {
+        this.port = port;
         this.process = process;
         this.channel = channel;
     }
@@ -36,20 +39,24 @@ final class RealEtcd implements AutoCloseable {
     }
 
     /** Starts etcd, or skips the test if it is not installed. */
-    static RealEtcd start(Path directory) throws IOException {
+    static RealEtcd start(Path directory, String... flags) throws IOException {
         assumeInstalled();
         int port = FreePorts.free();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + FreePorts.free();
-        Process process =
-                new ProcessBuilder(
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
                                 "etcd",
                                 "--data-dir=" + directory.resolve("data"),
                                 "--listen-client-urls=" + client,
                                 "--advertise-client-urls=" + client,
                                 "--listen-peer-urls=" + peer,
                                 "--initial-advertise-peer-urls=" + peer,
-                                "--initial-cluster=default=" + peer)
+                                "--initial-cluster=default=" + peer));
+        command.addAll(List.of(flags));
+        Process process =
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("log").toFile())
                         .start();
@@ -62,11 +69,22 @@ final class RealEtcd implements AutoCloseable {
                                 RangeRequest.newBuilder()
                                         .setKey(ByteString.copyFromUtf8("k"))
                                         .build());
-        return new RealEtcd(process, channel);
+        return new RealEtcd(process, channel, port);
     }
 
     ManagedChannel channel() {
         return channel;
+    }
+
+    String endpoint() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    /** Stops etcd cleanly, so that its database holds every write. */
+    void stop() {
+        channel.shutdownNow();
+        process.destroy();
+        process.onExit().join();
     }
 
     @Override

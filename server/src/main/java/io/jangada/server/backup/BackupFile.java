@@ -7,7 +7,9 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -21,8 +23,11 @@ import java.util.function.LongConsumer;
  * @param bytes the size of the file
  * @param hash the CRC32C of the store's snapshot; equal stores have equal hashes
  * @param sha256 the SHA-256 of everything before the trailing hash, in hexadecimal
+ * @param clusterVersion the lowest cluster version that reads the store's snapshot
  */
-public record BackupFile(Path file, BackupHeader header, long bytes, int hash, String sha256) {
+public record BackupFile(
+        Path file, BackupHeader header, long bytes, int hash, String sha256, int clusterVersion)
+        implements RestoreSource {
 
     /**
      * Reads and verifies all of {@code file}, in bounded memory.
@@ -51,7 +56,23 @@ public record BackupFile(Path file, BackupHeader header, long bytes, int hash, S
                 reader.verifyHash(sha256);
             }
             return new BackupFile(
-                    file, header, Files.size(file), hash, HexFormat.of().formatHex(sha256));
+                    file,
+                    header,
+                    Files.size(file),
+                    hash,
+                    HexFormat.of().formatHex(sha256),
+                    inspection.clusterVersion());
+        }
+    }
+
+    /** Whether {@code file} is a regular file that starts as a backup in this format does. */
+    public static boolean hasMagicNumber(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return false;
+        }
+        try (InputStream input = Files.newInputStream(file)) {
+            ByteBuffer head = ByteBuffer.wrap(input.readNBytes(Long.BYTES));
+            return head.remaining() == Long.BYTES && head.getLong() == BackupHeader.MAGIC;
         }
     }
 
@@ -87,11 +108,27 @@ public record BackupFile(Path file, BackupHeader header, long bytes, int hash, S
         }
     }
 
+    @Override
+    public long revision() {
+        return header.revision();
+    }
+
+    @Override
+    public long keys() {
+        return header.keys();
+    }
+
+    @Override
+    public SnapshotStatus status() {
+        return new SnapshotStatus(hash, revision(), keys(), bytes, header.version());
+    }
+
     /**
      * Opens the store's snapshot. It is verified again while it is read, so {@link Image#next} may
      * throw an {@link UncheckedIOException}. It also throws at the end if the file has changed
      * since it was verified.
      */
+    @Override
     public Image openSnapshot(LongConsumer onProgress) throws IOException {
         MessageDigest digest = Sha256.newDigest();
         BackupReader reader = BackupReader.open(file, digest);

@@ -15,11 +15,6 @@ import java.util.zip.CRC32C;
 
 /** Reads a backup file sequentially, and validates every part before it is used. */
 final class BackupReader implements AutoCloseable {
-    /** The offset of the magic number in a bbolt file, which is what an etcd snapshot is. */
-    private static final int BBOLT_MAGIC_OFFSET = 16;
-
-    private static final int BBOLT_MAGIC = 0xedda0ced;
-
     private final Path file;
     private final FileChannel channel;
     private final MessageDigest digest;
@@ -64,13 +59,7 @@ final class BackupReader implements AutoCloseable {
         ByteBuffer bytes = read(BackupLayout.HEADER_BYTES);
         if (bytes.getLong(0) != BackupHeader.MAGIC) {
             throw new IOException(
-                    bytes.getInt(BBOLT_MAGIC_OFFSET) == BBOLT_MAGIC
-                            ? file
-                                    + " at 0: this is an etcd snapshot, which only etcdutl can"
-                                    + " restore"
-                            : file
-                                    + " at 0: not a Jangada backup; check that this is the right"
-                                    + " file");
+                    file + " at 0: not a Jangada backup; check that this is the right file");
         }
         if (!BackupHeader.hasValidCrc(bytes)) {
             throw invalid(0, "the header is corrupt");

@@ -1,11 +1,14 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.backup.BackupFile;
+import io.jangada.server.backup.SnapshotStatus;
 
 import java.util.List;
 import java.util.Locale;
 
-/** Formats the output of {@code snapshot status} as etcdutl does. */
+/**
+ * Formats the output of {@code snapshot status} as etcdutl does. A snapshot of etcd before 3.6 has
+ * no version, and the tools of its release print none.
+ */
 public final class BackupStatusFormatter {
     static final List<String> FORMATS = List.of("simple", "json", "table", "fields");
 
@@ -17,37 +20,42 @@ public final class BackupStatusFormatter {
     private BackupStatusFormatter() {}
 
     /** Returns the status in one of the {@link #FORMATS}, with a final line break. */
-    static String format(BackupFile backup, String format) {
-        long hash = Integer.toUnsignedLong(backup.hash());
-        long revision = backup.header().revision();
-        long keys = backup.header().keys();
-        String version = backup.header().version();
+    static String format(SnapshotStatus status, String format) {
+        long hash = Integer.toUnsignedLong(status.hash());
+        String version = status.version();
         return switch (format) {
             case "json" ->
-                    ("{\"hash\":%d,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d,"
-                                    + "\"version\":\"%s\"}\n")
-                            .formatted(hash, revision, keys, backup.bytes(), version);
+                    "{\"hash\":%d,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d%s}\n"
+                            .formatted(
+                                    hash,
+                                    status.revision(),
+                                    status.keys(),
+                                    status.bytes(),
+                                    version.isEmpty() ? "" : ",\"version\":\"" + version + "\"");
             case "fields" ->
                     """
                     "Hash" : %d
                     "Revision" : %d
                     "Keys" : %d
                     "Size" : %d
-                    "Version" : %s
                     """
-                            .formatted(hash, revision, keys, backup.bytes(), version);
-            case "table" -> table(row(backup));
-            default -> String.join(", ", row(backup)) + "\n";
+                                    .formatted(
+                                            hash, status.revision(), status.keys(), status.bytes())
+                            + (version.isEmpty() ? "" : "\"Version\" : " + version + "\n");
+            case "table" -> table(row(status));
+            default -> String.join(", ", row(status)) + "\n";
         };
     }
 
-    private static List<String> row(BackupFile backup) {
-        return List.of(
-                Integer.toHexString(backup.hash()),
-                Long.toString(backup.header().revision()),
-                Long.toString(backup.header().keys()),
-                formatSize(backup.bytes()),
-                backup.header().version());
+    private static List<String> row(SnapshotStatus status) {
+        List<String> row =
+                List.of(
+                        Integer.toHexString(status.hash()),
+                        Long.toString(status.revision()),
+                        Long.toString(status.keys()),
+                        formatSize(status.bytes()),
+                        status.version());
+        return status.version().isEmpty() ? row.subList(0, row.size() - 1) : row;
     }
 
     /** Formats a size in decimal units with at least two significant digits, such as 1.2 kB. */

@@ -2,6 +2,8 @@ package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.server.backup.BackupFile;
+import io.jangada.server.backup.RestoreSource;
+import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -9,6 +11,8 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.BackupRestorer;
 import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.ForeignDataCheck;
+import io.jangada.server.etcdfile.EtcdSnapshotFile;
+import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +22,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 
 /**
  * {@code jangada snapshot status|restore FILE}: the backup commands that need no running cluster.
@@ -48,7 +54,8 @@ public final class SnapshotCommand implements Callable<Integer> {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "FILE",
-                description = "Backup file written by \"snapshot save\".")
+                description =
+                        "File written by \"snapshot save\" from Jangada, or from etcd 3.4 to 3.6.")
         private List<String> arguments = new ArrayList<>();
 
         /** etcdctl takes its connection flags with every command, and scripts pass them. */
@@ -103,10 +110,23 @@ public final class SnapshotCommand implements Callable<Integer> {
         }
     }
 
-    private static BackupFile read(Path file, boolean verifyHash) throws StartupException {
+    /** Reads a file in either format, which its first bytes tell apart. */
+    private static RestoreSource read(Path file, HashCheck hashCheck) throws StartupException {
         try (ProgressLine progress = ProgressLine.onTerminal()) {
-            return BackupFile.read(
-                    file, verifyHash, progress.percentage("checking " + file, Files.size(file)));
+            LongConsumer onProgress = progress.percentage("checking " + file, Files.size(file));
+            return !BackupFile.hasMagicNumber(file) && BboltReader.isBbolt(file)
+                    ? EtcdSnapshotFile.read(file, hashCheck, onProgress)
+                    : BackupFile.read(file, hashCheck != HashCheck.SKIPPED, onProgress);
+        } catch (OutOfMemoryError _) {
+            throw new StartupException(
+                    ("%s: its keys do not fit into a heap of %s, and a server needs more than that;"
+                         + " enlarge the heap, for example with JANGADA_JAVA_OPTS=-Xmx8g")
+                            .formatted(
+                                    file,
+                                    BackupStatusFormatter.formatSize(
+                                            Runtime.getRuntime().maxMemory())));
+        } catch (AccessDeniedException _) {
+            throw new StartupException(file + ": permission denied");
         } catch (NoSuchFileException missing) {
             throw new StartupException(file + ": no such file");
         } catch (IOException refused) {
@@ -139,7 +159,9 @@ public final class SnapshotCommand implements Callable<Integer> {
             if (!BackupStatusFormatter.FORMATS.contains(format)) {
                 throw new StartupException("unsupported output format");
             }
-            System.out.print(BackupStatusFormatter.format(read(file, true), format));
+            System.out.print(
+                    BackupStatusFormatter.format(
+                            read(file, HashCheck.IF_PRESENT).status(), format));
             return 0;
         }
     }
@@ -215,7 +237,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                 names = "--skip-hash-check",
                 description =
                         "Do not verify the SHA-256 at the end of the file. The other checksums are"
-                                + " still verified.")
+                                + " still verified. Required for etcd's member/snap/db.")
         private boolean skipHashCheck;
 
         @Option(
@@ -252,17 +274,31 @@ public final class SnapshotCommand implements Callable<Integer> {
             }
             BackupRestorer restore =
                     new BackupRestorer(
-                            directory, members, member, read(file, !skipHashCheck), revisionBump);
+                            directory,
+                            members,
+                            member,
+                            read(file, skipHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED),
+                            revisionBump);
             long revision = revision(restore);
-            BackupFile backup = restore.backup();
+            RestoreSource backup = restore.backup();
+            EtcdRestoreReport report =
+                    backup instanceof EtcdSnapshotFile etcd
+                            ? new EtcdRestoreReport(etcd, revisionBump > 0)
+                            : null;
+            if (report != null) {
+                report.warnings(Runtime.getRuntime().maxMemory())
+                        .forEach(warning -> System.err.println("jangada: warning: " + warning));
+            }
             ClusterBootstrap bootstrap;
             try (ProgressLine progress = ProgressLine.onTerminal()) {
                 bootstrap =
                         restore.run(progress.percentage("restoring " + directory, backup.bytes()));
             }
             System.out.printf(
-                    "Restored %d keys at revision %d to %s%n",
-                    backup.header().keys(), revision, directory);
+                    "Restored %d keys at revision %d to %s%n", backup.keys(), revision, directory);
+            if (report != null) {
+                System.out.println(report.summary());
+            }
             System.out.printf(
                     "Member %s of the new cluster %x: start it with the flags that it was restored"
                             + " with%n",

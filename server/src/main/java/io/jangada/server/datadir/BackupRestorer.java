@@ -8,7 +8,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
-import io.jangada.server.backup.BackupFile;
+import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -26,7 +26,8 @@ import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
 /**
- * Creates the data directory of one member of a new cluster from a backup.
+ * Creates the data directory of one member of a new cluster from a backup, or from a snapshot of
+ * etcd.
  *
  * <p>Every member has to be restored from the same backup with the same flags. The backup and the
  * revision bump are part of all IDs, so the new cluster rejects a member that was restored
@@ -38,11 +39,15 @@ import java.util.function.LongConsumer;
  *     neither
  */
 public record BackupRestorer(
-        Path directory, InitialCluster cluster, String name, BackupFile backup, long revisionBump) {
+        Path directory,
+        InitialCluster cluster,
+        String name,
+        RestoreSource backup,
+        long revisionBump) {
     private static final int DIGEST_BYTES = 8;
 
     /** Restores the member that {@code config} describes. */
-    public BackupRestorer(ServerConfig config, BackupFile backup, long revisionBump) {
+    public BackupRestorer(ServerConfig config, RestoreSource backup, long revisionBump) {
         this(config.dataDir(), config.cluster(), config.name(), backup, revisionBump);
     }
 
@@ -76,7 +81,8 @@ public record BackupRestorer(
                             Chance.system().bits(),
                             bootstrap.initialCluster()),
                     bootstrap.initialConfiguration(),
-                    ServerStateMachine.snapshotOfStore(snapshot(onProgress)));
+                    ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
+                    backup.clusterVersion());
             DurableText.force(absolute);
             Files.delete(restoring);
             DurableText.force(absolute);
@@ -96,7 +102,7 @@ public record BackupRestorer(
 
     /** The revision that the new cluster starts at. */
     public long revision() {
-        long revision = backup.header().revision();
+        long revision = backup.revision();
         return revisionBump == 0 ? revision : RaisedImage.raised(revision, revisionBump);
     }
 

@@ -4,6 +4,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -11,9 +12,6 @@ import io.jangada.server.config.StartupException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,15 +31,6 @@ public final class ForeignDataCheck {
     private static final Pattern ETCD_FILE =
             Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.(wal|snap)");
 
-    /** The magic number of etcd's database file, which follows the header of its first page. */
-    private static final int BBOLT_MAGIC = 0xED0CDAED;
-
-    private static final int BBOLT_MAGIC_OFFSET = 16;
-
-    private static final String MIGRATE =
-            ". Jangada cannot read etcd's files: start it on new directories, and copy the keys"
-                    + " from the running etcd with \"jangada make-mirror\"";
-
     private ForeignDataCheck() {}
 
     /**
@@ -54,6 +43,7 @@ public final class ForeignDataCheck {
         // etcd takes member/wal as the sign of its own directory, so it may have run here last.
         boolean hasOwnData = hasOwnData(dataDir) && !Files.isDirectory(member.resolve("wal"));
         String etcd = describeEtcd("--data-dir " + dataDir, dataDir);
+        boolean etcdInDataDir = etcd != null;
         if (etcd == null && flags.isSet("wal-dir")) {
             Path walDir = ServerConfig.path("wal-dir", flags.text("wal-dir", ""));
             etcd = hasOwnData && !Files.isReadable(walDir) ? null : describeWalDir(walDir);
@@ -65,7 +55,9 @@ public final class ForeignDataCheck {
             return;
         }
         if (etcd != null) {
-            throw new StartupException(etcd + MIGRATE);
+            Path target = etcdInDataDir ? MigrationAdvice.beside(dataDir) : dataDir;
+            throw new StartupException(
+                    etcd + ". " + MigrationAdvice.of(flags, target, findEtcdDatabase(dataDir)));
         }
         refuseJournal(dataDir, "Give the server a --data-dir of its own");
         Path etcdDefault = Path.of(flags.text("name", "default") + ".etcd");
@@ -91,7 +83,10 @@ public final class ForeignDataCheck {
         }
         String etcd = describeEtcd(directory.toString(), directory);
         if (etcd != null) {
-            throw new StartupException(etcd + ", and only etcd's own tools can check it" + MIGRATE);
+            throw new StartupException(
+                    etcd
+                            + ", and only etcd's own tools can check it. To migrate, see \"jangada"
+                            + " snapshot restore\" in docs/migration.md");
         }
         refuseJournal(
                 directory,
@@ -183,7 +178,8 @@ public final class ForeignDataCheck {
                 List.of(directory, member, directory.resolve("wal"), directory.resolve("snap"))) {
             for (Path file : list(folder)) {
                 String name = folder.relativize(file).toString();
-                if (ETCD_FILE.matcher(name).matches() || (name.equals("db") && isBbolt(file))) {
+                if (ETCD_FILE.matcher(name).matches()
+                        || (name.equals("db") && BboltReader.isBbolt(file))) {
                     return file;
                 }
             }
@@ -200,16 +196,11 @@ public final class ForeignDataCheck {
         }
     }
 
-    private static boolean isBbolt(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return false;
-        }
-        try (InputStream input = Files.newInputStream(file)) {
-            int length = BBOLT_MAGIC_OFFSET + Integer.BYTES;
-            ByteBuffer head = ByteBuffer.wrap(input.readNBytes(length));
-            return head.remaining() == length
-                    && head.order(ByteOrder.nativeOrder()).getInt(BBOLT_MAGIC_OFFSET)
-                            == BBOLT_MAGIC;
-        }
+    private static @Nullable Path findEtcdDatabase(Path directory) {
+        return Stream.of("member/snap/db", "snap/db", "db")
+                .map(directory::resolve)
+                .filter(Files::isRegularFile)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -256,10 +256,7 @@ class BackupFileTest {
     }
 
     @Test
-    void recognizesEtcdSnapshotAndNewerFormat() {
-        byte[] bbolt = new byte[4096];
-        ByteBuffer.wrap(bbolt).putInt(16, 0xedda0ced);
-        assertInvalid(bbolt, " at 0: this is an etcd snapshot, which only etcdutl can restore");
+    void recognizesNewerFormat() {
         byte[] newer = small();
         ByteBuffer.wrap(newer).putInt(8, 2);
         ByteBuffer.wrap(newer).putInt(508, BackupLayout.crc(ByteBuffer.wrap(newer, 0, 508)));

@@ -1,0 +1,37 @@
+package io.jangada.server.backup;
+
+import io.jangada.node.Image;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.LongConsumer;
+
+/** A verified file from which a member can be restored: a backup, or a snapshot of etcd. */
+public interface RestoreSource {
+    Path file();
+
+    /** The size of the file. */
+    long bytes();
+
+    /** The SHA-256 of everything before the trailing hash, in hexadecimal. */
+    String sha256();
+
+    /** The revision of the restored store. */
+    long revision();
+
+    /** The number of keys at that revision. */
+    long keys();
+
+    /** The cluster version at which the restored member starts. */
+    int clusterVersion();
+
+    SnapshotStatus status();
+
+    /**
+     * Opens the store's snapshot. {@link Image#next} throws an {@link java.io.UncheckedIOException}
+     * if the file has changed since it was verified.
+     *
+     * @param onProgress receives a number that rises to about {@link #bytes}
+     */
+    Image openSnapshot(LongConsumer onProgress) throws IOException;
+}

@@ -1,0 +1,108 @@
+package io.jangada.server.datadir;
+
+import io.jangada.server.config.Flags;
+import io.jangada.server.etcdfile.EtcdMembers;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The commands that move a member from etcd, for a server that was started on etcd's files. */
+final class MigrationAdvice {
+    private static final Pattern SAFE_IN_SHELL = Pattern.compile("[\\w@%+=:,./-]+");
+    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
+    private static final String SNAPSHOT = "etcd-snapshot.db";
+
+    private MigrationAdvice() {}
+
+    /**
+     * Returns the advice as one line.
+     *
+     * @param target the data directory to restore into
+     * @param database etcd's {@code member/snap/db}, if it was found
+     */
+    static String of(Flags flags, Path target, @Nullable Path database) {
+        String name = flags.text("name", "default");
+        String peerUrls = flags.text("initial-advertise-peer-urls", DEFAULT_PEER_URL);
+        String cluster = flags.text("initial-cluster", entries(name, List.of(peerUrls.split(","))));
+        // etcd's own record is better: --initial-cluster lacks the members that were added later.
+        Map<String, List<String>> members = readMembers(database);
+        if (members.size() == 1 && !flags.isSet("name")) {
+            name = members.keySet().iterator().next();
+        }
+        List<String> ownUrls = members.get(name);
+        if (ownUrls != null) {
+            peerUrls = String.join(",", ownUrls);
+            cluster =
+                    members.entrySet().stream()
+                            .map(member -> entries(member.getKey(), member.getValue()))
+                            .collect(Collectors.joining(","));
+        }
+        List<String> options = new ArrayList<>(List.of("--data-dir", target.toString()));
+        options.addAll(List.of("--name", name, "--initial-cluster", cluster));
+        options.addAll(List.of("--initial-advertise-peer-urls", peerUrls));
+        if (flags.isSet("initial-cluster-token")) {
+            options.add("--initial-cluster-token");
+            options.add(flags.text("initial-cluster-token", ""));
+        }
+        String restore =
+                options.stream().map(MigrationAdvice::quote).collect(Collectors.joining(" "));
+        String steps =
+                database != null && ownUrls != null && members.size() == 1
+                        ? fromDatabase(database, restore)
+                        : fromSnapshot(flags, restore);
+        return "Nothing was changed. %s, and then start this server with --data-dir %s%s. See docs/migration.md"
+                .formatted(
+                        steps,
+                        quote(target.toString()),
+                        flags.isSet("wal-dir") ? " and without --wal-dir" : "");
+    }
+
+    private static String fromDatabase(Path database, String options) {
+        return ("To migrate, make sure that etcd has stopped cleanly, run `jangada snapshot restore"
+                        + " %s --skip-hash-check %s`")
+                .formatted(quote(database.toString()), options);
+    }
+
+    /** The databases of several members differ, and all must be restored from the same file. */
+    private static String fromSnapshot(Flags flags, String options) {
+        List<String> clientUrls = flags.list("advertise-client-urls");
+        String endpoint =
+                clientUrls.isEmpty() ? "" : " --endpoints " + quote(clientUrls.getFirst());
+        return ("To migrate, start etcd again, stop its clients, run `etcdctl%s snapshot save %s`"
+                        + " once for the whole cluster (with your TLS and user flags), stop etcd"
+                        + " and copy that file to every member. On this one run `jangada snapshot"
+                        + " restore %s %s`")
+                .formatted(endpoint, SNAPSHOT, SNAPSHOT, options);
+    }
+
+    /** Returns a new data directory beside etcd's. */
+    static Path beside(Path etcdDirectory) {
+        String path = etcdDirectory.toAbsolutePath().normalize().toString();
+        return Path.of(path.replaceFirst("\\.etcd$", "") + ".jangada");
+    }
+
+    private static Map<String, List<String>> readMembers(@Nullable Path database) {
+        try {
+            return database == null ? Map.of() : EtcdMembers.read(database);
+        } catch (IOException _) {
+            return Map.of(); // The advice then does not rely on that file.
+        }
+    }
+
+    private static String entries(String name, List<String> peerUrls) {
+        return peerUrls.stream().map(url -> name + "=" + url).collect(Collectors.joining(","));
+    }
+
+    private static String quote(String word) {
+        return SAFE_IN_SHELL.matcher(word).matches()
+                ? word
+                : "'" + word.replace("'", "'\\''") + "'";
+    }
+}
