@@ -14,6 +14,7 @@ import io.jangada.client.Watcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
  * Mirrors a key prefix from one cluster to another. It first copies the existing keys at one
@@ -83,21 +84,46 @@ final class ClusterMirror {
         return nextRevision;
     }
 
-    /** Runs until interrupted, or until a cluster rejects a request. */
-    void run() throws InterruptedException {
+    /**
+     * Runs until interrupted, or until a cluster rejects a request.
+     *
+     * @param onCaughtUp receives the source's revision when the mirror has caught up with it
+     */
+    void run(LongConsumer onCaughtUp) throws InterruptedException {
+        CatchUpReporter reporter =
+                new CatchUpReporter(System::nanoTime, this::sourceRevision, onCaughtUp);
         if (nextRevision <= 1) {
             nextRevision = copyExistingKeys() + 1;
+            reporter.afterChanges(nextRevision - 1);
         }
         while (true) {
             try (Watcher watcher = source.watch(Watch.of(range).from(nextRevision))) {
                 outage.recordSuccess();
                 while (true) {
-                    replay(watcher.next().events());
+                    mirrorNext(watcher, reporter);
                 }
             } catch (CallException failure) {
                 outage.pauseOrThrow(failure);
             }
         }
+    }
+
+    private void mirrorNext(Watcher watcher, CatchUpReporter reporter) throws InterruptedException {
+        Watch.Events next = watcher.next(CatchUpReporter.QUIET);
+        if (next == null) {
+            if (reporter.afterQuiet(nextRevision - 1)) {
+                watcher.requestProgress();
+            }
+        } else if (next.events().isEmpty()) {
+            reporter.afterProgress(nextRevision - 1, next.header().revision());
+        } else {
+            replay(next.events());
+            reporter.afterChanges(nextRevision - 1);
+        }
+    }
+
+    private long sourceRevision() throws InterruptedException {
+        return read(Operation.Get.of(Range.key(range.key())).countingOnly()).header().revision();
     }
 
     /** Copies the existing keys and returns the revision of the copy. */

@@ -20,6 +20,11 @@ public record MirrorCommand(
         CommandFlags flags, GlobalFlags settings, CommandConsole console, Duration reportInterval) {
     private static final int DEFAULT_MAX_TXN_OPS = 128;
 
+    static final String NOT_MIRRORED =
+            "note: only keys and values are mirrored, not revisions, history, leases, users or"
+                    + " roles, so a key with a lease does not expire in the destination by itself;"
+                    + " \"snapshot save\" and \"snapshot restore\" keep all of these\n";
+
     /** The same interval as etcdctl's. */
     public static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
@@ -52,9 +57,10 @@ public record MirrorCommand(
     }
 
     private void run(ClusterMirror mirror) throws InterruptedException {
+        console.err(NOT_MIRRORED);
         Thread reporter = Thread.ofVirtual().start(() -> reportProgress(mirror));
         try {
-            mirror.run();
+            mirror.run(revision -> console.err("caught up with the source at revision " + revision + "\n"));
         } catch (CallException refused) {
             console.err(resumeHint(mirror.nextRevision(), refused));
             throw refused;

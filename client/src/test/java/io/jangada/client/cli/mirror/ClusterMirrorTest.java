@@ -120,7 +120,9 @@ final class ClusterMirrorTest {
                 // The changes of one source revision share one destination revision.
                 assertThat(client.get("o/new").orElseThrow().modRevision())
                         .isEqualTo(client.get("o/000").orElseThrow().modRevision());
-                assertThat(ours.err()).isEmpty();
+                ours.awaitCondition(() -> ours.err().contains("caught up"));
+                assertThat(ours.err().lines().skip(1))
+                        .allMatch(line -> line.startsWith("caught up with the source at revision "));
             } finally {
                 theirs.destroy();
                 theirs.onExit().join();
@@ -220,6 +222,29 @@ final class ClusterMirrorTest {
         }
     }
 
+    /** The source's last revision is outside the prefix, so no event shows that it is reached. */
+    @Test
+    void saysWhatItLeavesOutAndWhenItHasCaughtUp() throws Exception {
+        int otherPort = FakeServer.freePort();
+        try (EtcdProcess _ = etcd("one", port, peerPort);
+                EtcdProcess _ = etcd("two", otherPort, FakeServer.freePort());
+                Client source = client(port);
+                Client destination = client(otherPort)) {
+            source.put("a/1", "x");
+            source.put("a/2", "y");
+            long last = source.put("b", "z").header().revision();
+            try (BackgroundCommand mirror =
+                    BackgroundCommand.start(
+                            port, "make-mirror", "--prefix=a/", "--rev=2", address(otherPort))) {
+                mirror.awaitCondition(() -> mirror.err().contains("caught up"));
+                assertThat(keys(destination, "a/")).containsExactly("1=x", "2=y");
+                assertThat(mirror.err())
+                        .contains("not revisions, history, leases, users or roles")
+                        .endsWith("\ncaught up with the source at revision " + last + "\n");
+            }
+        }
+    }
+
     @Test
     void printsMirroredCount() throws Exception {
         try (EtcdProcess _ = etcd("one", port, peerPort);
@@ -270,7 +295,7 @@ final class ClusterMirrorTest {
                         .isEqualTo(
                                 new Output(
                                         "",
-                                        "warning: to resume, run again with --rev "
+                                        MirrorCommand.NOT_MIRRORED + "warning: to resume, run again with --rev "
                                                 + second
                                                 + "\nError: etcdserver: permission denied\n",
                                         1));
