@@ -24,9 +24,9 @@ final class ClusterToolSpecs {
                         "<destination>",
                         "Mirrors keys to another cluster until interrupted.",
                         "Copies the existing keys, then replays every later change. Prints the"
-                            + " number of mirrored changes every 30 seconds, and says when it has caught up."
- + " Revisions, history, leases, users and roles are not copied. The destination is a"
-                            + " comma-separated list of endpoints.");
+                            + " number of mirrored changes every 30 seconds, and says when it has"
+                            + " caught up. Revisions, history, leases, users and roles are not"
+                            + " copied. The destination is a comma-separated list of endpoints.");
         addOption(
                 mirror,
                 stringFlag(

@@ -60,7 +60,8 @@ public record MirrorCommand(
         console.err(NOT_MIRRORED);
         Thread reporter = Thread.ofVirtual().start(() -> reportProgress(mirror));
         try {
-            mirror.run(revision -> console.err("caught up with the source at revision " + revision + "\n"));
+            mirror.run(revision ->
+                    console.err("caught up with the source at revision " + revision + "\n"));
         } catch (CallException refused) {
             console.err(resumeHint(mirror.nextRevision(), refused));
             throw refused;

@@ -122,7 +122,8 @@ final class ClusterMirrorTest {
                         .isEqualTo(client.get("o/000").orElseThrow().modRevision());
                 ours.awaitCondition(() -> ours.err().contains("caught up"));
                 assertThat(ours.err().lines().skip(1))
-                        .allMatch(line -> line.startsWith("caught up with the source at revision "));
+                        .allMatch(
+                                line -> line.startsWith("caught up with the source at revision "));
             } finally {
                 theirs.destroy();
                 theirs.onExit().join();
@@ -295,7 +296,8 @@ final class ClusterMirrorTest {
                         .isEqualTo(
                                 new Output(
                                         "",
-                                        MirrorCommand.NOT_MIRRORED + "warning: to resume, run again with --rev "
+                                        MirrorCommand.NOT_MIRRORED
+                                                + "warning: to resume, run again with --rev "
                                                 + second
                                                 + "\nError: etcdserver: permission denied\n",
                                         1));
