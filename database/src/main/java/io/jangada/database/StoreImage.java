@@ -72,6 +72,19 @@ public final class StoreImage implements Image {
         return store.compactRevision();
     }
 
+    /**
+     * Returns a new reader of the keys and leases, for encoding them in another format. Closing it
+     * closes this snapshot.
+     */
+    public io.jangada.kv.Image contents() {
+        return store.reopen();
+    }
+
+    /** The users and roles when the snapshot was taken, which the caller must not modify. */
+    public AuthStore.State auth() {
+        return auth;
+    }
+
     /** The number of live keys; valid once {@link #next} has returned the last piece. */
     public long keys() {
         return writer.keys();

@@ -168,6 +168,10 @@ final class RevisionWriter {
         return sizes.keys();
     }
 
+    long compactedBytes() {
+        return sizes.compactedBytes();
+    }
+
     long bytes() {
         return sizes.bytes() + leases.bytes();
     }

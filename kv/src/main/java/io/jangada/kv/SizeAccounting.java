@@ -99,6 +99,10 @@ final class SizeAccounting {
         return keys;
     }
 
+    long compactedBytes() {
+        return compactedBytes;
+    }
+
     long bytes() {
         return writtenBytes - compactedBytes;
     }

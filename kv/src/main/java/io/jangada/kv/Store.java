@@ -33,6 +33,7 @@ public final class Store {
 
     private volatile long bytes;
     private volatile long keys;
+    private volatile long compactedBytes;
 
     /** An empty store. */
     public Store() {
@@ -204,6 +205,7 @@ public final class Store {
         }
         writer.compact(revision);
         compacted = revision;
+        compactedBytes = writer.compactedBytes();
         return new Result.CompactResult(published);
     }
 
@@ -445,6 +447,14 @@ public final class Store {
      */
     public long bytes() {
         return bytes;
+    }
+
+    /**
+     * The total that compactions have taken off {@link #bytes} since this object was created. What
+     * this grows by while a {@link #snapshot} is open stays in memory until it is closed.
+     */
+    public long compactedBytes() {
+        return compactedBytes;
     }
 
     /** The number of live keys. */
