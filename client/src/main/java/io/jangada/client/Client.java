@@ -313,8 +313,20 @@ public final class Client implements AutoCloseable {
      */
     public String snapshot(String endpoint, @Nullable Duration limit, Backup backup)
             throws IOException {
-        Client pinned = pinnedTo(endpoint);
-        return SnapshotCall.run(pinned.connections, endpoint, limit, backup);
+        return SnapshotCall.run(pinnedTo(endpoint).connections, endpoint, limit, null, backup);
+    }
+
+    /**
+     * Like {@link #snapshot(String, Duration, Backup)}, but in {@code format} instead of the format
+     * that the member is configured with.
+     *
+     * @throws IOException also if the member sends another format, as etcd and Jangada 0.4.0 do;
+     *     {@code backup} has then received nothing
+     */
+    public String snapshot(
+            String endpoint, @Nullable Duration limit, BackupFormat format, Backup backup)
+            throws IOException {
+        return SnapshotCall.run(pinnedTo(endpoint).connections, endpoint, limit, format, backup);
     }
 
     /** A sink for the chunks of a snapshot download. */

@@ -1,13 +1,18 @@
 package io.jangada.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
+import io.jangada.api.internal.BackupMetadata;
 import io.jangada.client.retry.Decision.Outcome;
 
 import org.jspecify.annotations.Nullable;
@@ -24,11 +29,16 @@ import java.util.concurrent.TimeUnit;
 final class SnapshotCall {
     private SnapshotCall() {}
 
-    /** Returns the storage version; empty if the server does not report one. */
+    /**
+     * Returns the storage version; empty if the server does not report one.
+     *
+     * @param format null to leave the choice to the server
+     */
     static String run(
             ClusterConnections connections,
             String endpoint,
             @Nullable Duration timeout,
+            @Nullable BackupFormat format,
             Client.Backup backup)
             throws IOException {
         RequestSentTracer sent = new RequestSentTracer();
@@ -40,7 +50,7 @@ final class SnapshotCall {
         for (int refreshes = 0; ; refreshes++) {
             long tokenGeneration = credentials == null ? 0 : credentials.generation();
             try {
-                return attempt(connections, options, backup);
+                return attempt(channel(connections, format), options, format, backup);
             } catch (StatusRuntimeException failed) {
                 Status status = failed.getStatus();
                 // A server checks the token before it sends a chunk, so a retry repeats no data.
@@ -58,8 +68,20 @@ final class SnapshotCall {
         }
     }
 
+    private static Channel channel(ClusterConnections connections, @Nullable BackupFormat format) {
+        Metadata metadata = new Metadata();
+        if (format != null) {
+            metadata.put(BackupMetadata.FORMAT, format.toString());
+        }
+        return ClientInterceptors.intercept(
+                connections.channel(0), MetadataUtils.newAttachHeadersInterceptor(metadata));
+    }
+
     private static String attempt(
-            ClusterConnections connections, CallOptions options, Client.Backup backup)
+            Channel channel,
+            CallOptions options,
+            @Nullable BackupFormat format,
+            Client.Backup backup)
             throws IOException {
         // Cancel the call on every exit, so that the server can release the snapshot.
         Context.CancellableContext context = Context.current().withCancellation();
@@ -67,13 +89,18 @@ final class SnapshotCall {
         try {
             Iterator<SnapshotResponse> responses =
                     ClientCalls.blockingServerStreamingCall(
-                            connections.channel(0),
+                            channel,
                             MaintenanceGrpc.getSnapshotMethod(),
                             options,
                             SnapshotRequest.getDefaultInstance());
             String version = "";
-            while (responses.hasNext()) {
+            for (boolean first = true; responses.hasNext(); first = false) {
                 SnapshotResponse response = responses.next();
+                if (first && format != null && !format.matches(response.getBlob())) {
+                    throw new IOException(
+                            "the server does not offer the backup format %s; etcd and Jangada 0.4.0 send only their own"
+                                    .formatted(format));
+                }
                 backup.take(response.getBlob(), response.getRemainingBytes());
                 version = response.getVersion();
             }

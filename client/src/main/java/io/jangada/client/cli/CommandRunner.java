@@ -1,5 +1,6 @@
 package io.jangada.client.cli;
 
+import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Maintenance;
@@ -175,8 +176,9 @@ public final class CommandRunner {
             case "move-leader" -> moveLeader(flags, settings);
             case "snapshot" -> {
                 Path file = SnapshotCommands.parseTargetFile(flags, settings);
+                BackupFormat format = SnapshotCommands.parseFormat(flags);
                 try (Client client = connect(settings)) {
-                    new SnapshotCommands(client, settings, console).save(file);
+                    new SnapshotCommands(client, settings, console).save(file, format);
                 }
             }
             default -> throw new IllegalStateException("no handler for command " + group);

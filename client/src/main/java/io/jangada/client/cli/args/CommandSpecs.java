@@ -560,6 +560,13 @@ public final class CommandSpecs {
                         "<filename>",
                         "Saves a snapshot of one endpoint's store to a file.",
                         "There is no timeout unless --command-timeout is given.");
+        save.addOption(
+                stringFlag(
+                                "--backup-format",
+                                "Set the file format. etcd's tools can restore only etcd (default:"
+                                        + " the member's --backup-format).",
+                                "<etcd|jangada>")
+                        .build());
         return withExamples(
                 snapshot.addSubcommand("save", save),
                 NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",

@@ -3,6 +3,7 @@ package io.jangada.client.cli.command;
 import com.google.protobuf.ByteString;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.cli.args.CommandFlags;
@@ -58,13 +59,28 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
         return Path.of(ByteText.decode(arguments.getFirst()));
     }
 
-    public void save(Path file) {
+    /** Returns the format that the flags ask for, or null to leave the choice to the server. */
+    public static @Nullable BackupFormat parseFormat(CommandFlags flags) {
+        String name = flags.text("--backup-format", "");
+        for (BackupFormat format : BackupFormat.values()) {
+            if (format.toString().equals(name)) {
+                return format;
+            }
+        }
+        if (!name.isEmpty()) {
+            throw new CommandException(
+                    "--backup-format must be etcd or jangada, was \"" + name + "\"");
+        }
+        return null;
+    }
+
+    public void save(Path file, @Nullable BackupFormat format) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         String version;
         try {
             Files.deleteIfExists(part);
             try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
-                version = download(part, progress);
+                version = download(part, format, progress);
                 verifyChecksum(part, progress);
             }
             Files.move(
@@ -91,7 +107,8 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
      * Downloads into a file that only its owner can read. Returns the server's storage version, if
      * reported.
      */
-    private String download(Path part, ProgressLine progress) throws IOException {
+    private String download(Path part, @Nullable BackupFormat format, ProgressLine progress)
+            throws IOException {
         boolean posix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
         if (posix) {
             Files.createFile(
@@ -104,14 +121,15 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
         progress.show("waiting for " + endpoint);
         try (FileChannel channel =
                 FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            Client.Backup sink =
+                    (blob, remaining) -> {
+                        write(channel, blob);
+                        showProgress(progress, "saved", channel.position(), remaining);
+                    };
             String version =
-                    client.snapshot(
-                            endpoint,
-                            limit,
-                            (blob, remaining) -> {
-                                write(channel, blob);
-                                showProgress(progress, "saved", channel.position(), remaining);
-                            });
+                    format == null
+                            ? client.snapshot(endpoint, limit, sink)
+                            : client.snapshot(endpoint, limit, format, sink);
             channel.force(true);
             return version;
         }

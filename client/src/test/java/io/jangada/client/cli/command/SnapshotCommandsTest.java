@@ -157,6 +157,28 @@ final class SnapshotCommandsTest {
                 .isEqualTo("rw-------");
     }
 
+    /** etcd and Jangada 0.4.0 ignore the request for a format. */
+    @Test
+    void refusesAnotherFormatThanTheRequestedOne() throws Exception {
+        ByteString database = ByteString.copyFromUtf8("jangadaB").concat(DATABASE.substring(8));
+        blobs = List.of(database, sha256(database));
+        Output run = save("--backup-format=etcd", file().toString());
+        assertThat(run.err()).contains("the server does not offer the backup format etcd");
+        assertThat(run.status()).isOne();
+        assertThat(fileNames()).isEmpty();
+        assertThat(save("--backup-format=jangada", file().toString()).status()).isZero();
+    }
+
+    @Test
+    void rejectsUnknownFormat() {
+        assertThat(save("--backup-format=zip", file().toString()))
+                .isEqualTo(
+                        new Output(
+                                "",
+                                "Error: --backup-format must be etcd or jangada, was \"zip\"\n",
+                                1));
+    }
+
     @Test
     void printsServerVersionIfReported() throws Exception {
         serveCompleteSnapshot();
