@@ -2,16 +2,15 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.google.protobuf.ByteString;
-
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.AlarmRequest;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -62,13 +61,12 @@ final class RealEtcd implements AutoCloseable {
                         .start();
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        // etcd serves no call before it has a leader, and serves this one without a user.
         var _ =
-                KVGrpc.newBlockingStub(channel)
+                MaintenanceGrpc.newBlockingStub(channel)
                         .withWaitForReady()
-                        .range(
-                                RangeRequest.newBuilder()
-                                        .setKey(ByteString.copyFromUtf8("k"))
-                                        .build());
+                        .withDeadlineAfter(Duration.ofMinutes(2))
+                        .alarm(AlarmRequest.getDefaultInstance());
         return new RealEtcd(process, channel, port);
     }
 

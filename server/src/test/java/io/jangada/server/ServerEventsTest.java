@@ -101,7 +101,8 @@ final class ServerEventsTest {
         assertThat(lines(SELF + "raised alarm NOSPACE" + WHEN + ": .* of 100000 bytes .*"))
                 .hasSize(1);
         assertThat(lines(SELF + "cleared alarm NOSPACE" + WHEN + ": .*")).hasSize(1);
-        String backup = "sent a backup of revision 2" + WHEN + ": " + backupBytes + " bytes";
+        String backup =
+                "sent a backup of revision 2" + WHEN + ": " + backupBytes + " bytes in format \\w+";
         assertThat(lines(SELF + backup)).hasSize(1);
     }
 

@@ -59,7 +59,8 @@ final class SnapshotCommandTest {
     @BeforeAll
     static void save() throws Exception {
         backup = shared.resolve("backup.db");
-        try (TestMember member = TestMember.start(shared.resolve("data"))) {
+        try (TestMember member =
+                TestMember.start(shared.resolve("data"), "--backup-format=jangada")) {
             for (int i = 0; i < KEYS; i++) {
                 put(member, "k" + i);
             }
@@ -348,7 +349,8 @@ final class SnapshotCommandTest {
         assertThat(ClusterBootstrap.read(folder.resolve("one").resolve(DataDirectory.CLUSTER)))
                 .isEqualTo(one);
         byte[] bytes = Files.readAllBytes(backup);
-        try (TestMember member = TestMember.start(folder.resolve("other"))) {
+        try (TestMember member =
+                TestMember.start(folder.resolve("other"), "--backup-format=jangada")) {
             put(member, "other");
             Path file = folder.resolve("other.db");
             try (OutputStream out = Files.newOutputStream(file)) {

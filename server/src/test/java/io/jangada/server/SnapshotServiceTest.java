@@ -43,7 +43,7 @@ final class SnapshotServiceTest {
 
     @BeforeEach
     void start() throws Exception {
-        member = TestMember.start(folder.resolve("data"));
+        member = TestMember.start(folder.resolve("data"), "--backup-format=jangada");
         kv = KVGrpc.newBlockingStub(member.channel());
         maintenance = MaintenanceGrpc.newBlockingStub(member.channel());
     }

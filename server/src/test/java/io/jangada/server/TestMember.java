@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
+import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** A complete member that runs in this JVM on free ports, by default as a cluster of one. */
 final class TestMember implements AutoCloseable {
@@ -88,6 +90,15 @@ final class TestMember implements AutoCloseable {
             return (Replica) replica.get(member);
         } catch (ReflectiveOperationException renamed) {
             throw new LinkageError("the member has no field named replica", renamed);
+        }
+    }
+
+    /** A new cluster raises its version a moment after it has a leader. */
+    void awaitLatestClusterVersion() {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (replica().clusterVersion() < ClusterVersion.LATEST) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

@@ -25,8 +25,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Backs up a cluster of three under load, with Jangada's command line and with Debian's etcdctl,
- * then kills it and restores it on the same addresses.
+ * Backs up a cluster of three under load, in Jangada's format with its command line and in etcd's
+ * with Debian's etcdctl, then kills it and restores it on the same addresses.
  */
 @Tag("long")
 final class BackupIT {
@@ -60,6 +60,7 @@ final class BackupIT {
                                     CLUSTER.endpoint(1),
                                     "snapshot",
                                     "save",
+                                    "--backup-format=jangada",
                                     "" + jangadaBackup))
                     .isEqualTo(new ExitResult(saved, 0));
             ExitResult run =
@@ -71,6 +72,8 @@ final class BackupIT {
                             "" + etcdctlBackup);
             assertThat(run.out()).endsWith("Snapshot saved at " + etcdctlBackup + "\n");
             assertThat(run.status()).isZero();
+            assertThat(etcdctl("snapshot", "status", "" + etcdctlBackup, "-w", "json").out())
+                    .contains("\"revision\":" + revision(etcdctlBackup) + ",");
             load.awaitMore(50);
             load.stop();
         }

@@ -23,10 +23,8 @@ import java.util.function.LongConsumer;
  * @param bytes the size of the file
  * @param hash the CRC32C of the store's snapshot; equal stores have equal hashes
  * @param sha256 the SHA-256 of everything before the trailing hash, in hexadecimal
- * @param clusterVersion the lowest cluster version that reads the store's snapshot
  */
-public record BackupFile(
-        Path file, BackupHeader header, long bytes, int hash, String sha256, int clusterVersion)
+public record BackupFile(Path file, BackupHeader header, long bytes, int hash, String sha256)
         implements RestoreSource {
 
     /**
@@ -56,12 +54,7 @@ public record BackupFile(
                 reader.verifyHash(sha256);
             }
             return new BackupFile(
-                    file,
-                    header,
-                    Files.size(file),
-                    hash,
-                    HexFormat.of().formatHex(sha256),
-                    inspection.clusterVersion());
+                    file, header, Files.size(file), hash, HexFormat.of().formatHex(sha256));
         }
     }
 
@@ -106,6 +99,11 @@ public record BackupFile(
                                     header.compactRevision(),
                                     header.keys()));
         }
+        if (inspection.clusterVersion() > header.clusterVersion()) {
+            throw reader.invalid(
+                    "the store needs cluster version %d, but the header says %d"
+                            .formatted(inspection.clusterVersion(), header.clusterVersion()));
+        }
     }
 
     @Override
@@ -116,6 +114,11 @@ public record BackupFile(
     @Override
     public long keys() {
         return header.keys();
+    }
+
+    @Override
+    public int clusterVersion() {
+        return header.clusterVersion();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.jangada.server.backup;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Check;
 
 import java.nio.ByteBuffer;
@@ -10,8 +11,8 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>It holds "jangadaB", the format version (4 bytes) and the chunk size (4); then 8 bytes each
  * for the cluster ID, the revision, the compact revision, the key count, the snapshot size and the
- * log index; then 32 bytes for the storage version in ASCII. Zeros follow, and the last four bytes
- * are a CRC32C of all the others.
+ * log index; then 32 bytes for the storage version in ASCII; then, in format 2, the cluster version
+ * (4). Zeros follow, and the last four bytes are a CRC32C of all the others.
  *
  * @param clusterId the cluster that the backup was taken from
  * @param revision the store's revision
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
  * @param snapshotBytes the size of the store's snapshot
  * @param index the last entry of that cluster's log that the snapshot covers
  * @param version the storage version, in etcd's numbering
+ * @param clusterVersion the version of that cluster, which a restored one starts at
  */
 public record BackupHeader(
         long clusterId,
@@ -28,13 +30,20 @@ public record BackupHeader(
         long keys,
         long snapshotBytes,
         long index,
-        String version) {
+        String version,
+        int clusterVersion) {
     static final long MAGIC = 0x6a616e6761646142L;
+
+    /** The format of a backup of cluster version 1, and the only one that 0.4.0 reads. */
     static final int FORMAT = 1;
+
+    /** The format of a backup of any later cluster version. */
+    static final int FORMAT_WITH_CLUSTER_VERSION = 2;
 
     private static final long SNAPSHOT_BYTES_MAX = 1L << 48;
     private static final int VERSION_OFFSET = 64;
     private static final int VERSION_BYTES = 32;
+    static final int CLUSTER_VERSION_OFFSET = 96;
     private static final int CRC_OFFSET = BackupLayout.HEADER_BYTES - Integer.BYTES;
 
     public BackupHeader {
@@ -46,10 +55,13 @@ public record BackupHeader(
 
     ByteBuffer encode() {
         ByteBuffer to = ByteBuffer.allocate(BackupLayout.HEADER_BYTES);
-        to.putLong(MAGIC).putInt(FORMAT).putInt(BackupLayout.CHUNK_BYTES);
+        boolean initial = clusterVersion == ClusterVersion.INITIAL;
+        to.putLong(MAGIC).putInt(initial ? FORMAT : FORMAT_WITH_CLUSTER_VERSION);
+        to.putInt(BackupLayout.CHUNK_BYTES);
         to.putLong(clusterId).putLong(revision).putLong(compactRevision);
         to.putLong(keys).putLong(snapshotBytes).putLong(index);
         to.put(VERSION_OFFSET, version.getBytes(StandardCharsets.US_ASCII));
+        to.putInt(CLUSTER_VERSION_OFFSET, initial ? 0 : clusterVersion);
         to.putInt(CRC_OFFSET, BackupLayout.crc(to.slice(0, CRC_OFFSET)));
         return to.clear();
     }
@@ -65,7 +77,10 @@ public record BackupHeader(
                 from.getLong(40),
                 from.getLong(48),
                 from.getLong(56),
-                new String(version, StandardCharsets.US_ASCII).replace("\0", ""));
+                new String(version, StandardCharsets.US_ASCII).replace("\0", ""),
+                from.getInt(8) == FORMAT
+                        ? ClusterVersion.INITIAL
+                        : from.getInt(CLUSTER_VERSION_OFFSET));
     }
 
     static boolean hasValidCrc(ByteBuffer from) {

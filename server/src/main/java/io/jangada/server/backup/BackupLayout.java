@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a backup file, format version 1. All numbers are big-endian.
+ * The layout of a backup in Jangada's own format, versions 1 and 2. All numbers are big-endian.
  *
  * <pre>
  * header   512 bytes, see {@link BackupHeader}

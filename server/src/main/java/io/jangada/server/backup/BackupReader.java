@@ -1,5 +1,6 @@
 package io.jangada.server.backup;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -64,15 +65,28 @@ final class BackupReader implements AutoCloseable {
         if (!BackupHeader.hasValidCrc(bytes)) {
             throw invalid(0, "the header is corrupt");
         }
-        if (bytes.getInt(8) != BackupHeader.FORMAT) {
+        int format = bytes.getInt(8);
+        if (format != BackupHeader.FORMAT && format != BackupHeader.FORMAT_WITH_CLUSTER_VERSION) {
             throw new IOException(
-                    "%s at 8: backup format %d is not supported, only %d; use the version of Jangada that wrote it"
-                            .formatted(file, bytes.getInt(8), BackupHeader.FORMAT));
+                    "%s at 8: backup format %d is not supported, only 1 and 2; use the version of Jangada that wrote it"
+                            .formatted(file, format));
         }
         if (!BackupHeader.hasValidSizes(bytes)) {
             throw invalid(0, "the header has an invalid chunk size or snapshot size");
         }
-        return BackupHeader.decode(bytes);
+        BackupHeader decoded = BackupHeader.decode(bytes);
+        int version = decoded.clusterVersion();
+        if (version < ClusterVersion.INITIAL || version > ClusterVersion.LATEST) {
+            throw new IOException(
+                    "%s at %d: cluster version %d is not supported, only %d to %d; use the version of Jangada that wrote it"
+                            .formatted(
+                                    file,
+                                    BackupHeader.CLUSTER_VERSION_OFFSET,
+                                    version,
+                                    ClusterVersion.INITIAL,
+                                    ClusterVersion.LATEST));
+        }
+        return decoded;
     }
 
     /**

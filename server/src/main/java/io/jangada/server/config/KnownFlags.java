@@ -257,7 +257,14 @@ public final class KnownFlags {
                                     "periodic|revision",
                                     "periodic",
                                     "Whether --auto-compaction-retention is a time (periodic) or a"
-                                            + " number of revisions.")));
+                                            + " number of revisions."),
+                            new Flag(
+                                    "backup-format",
+                                    "auto|etcd|jangada",
+                                    "auto",
+                                    "File format of the backups that \"snapshot save\" receives."
+                                        + " auto means jangada below cluster version 2, and etcd"
+                                        + " from then on. Not in etcd.")));
 
     private static final Group HTTP =
             new Group(

@@ -2,6 +2,7 @@ package io.jangada.server.config;
 
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.JwtTokens;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -52,6 +54,7 @@ import java.util.stream.Stream;
  * @param watchProgressInterval how long a watcher that requested progress notifications is idle
  *     before it gets one
  * @param compaction the auto-compaction policy, or null to keep all history
+ * @param backupFormat the format of a backup whose client asks for none
  * @param signedTokens the JWT settings, or null for simple tokens, which go through the log
  * @param tokenTtl how long an unused simple token stays valid
  * @param bcryptCost the base-2 logarithm of the number of bcrypt rounds
@@ -88,6 +91,7 @@ public record ServerConfig(
         List<MemberUrl> listenMetricsUrls,
         Duration watchProgressInterval,
         AutoCompaction.@Nullable Policy compaction,
+        BackupFormat backupFormat,
         @Nullable JwtTokens signedTokens,
         Duration tokenTtl,
         int bcryptCost,
@@ -171,6 +175,7 @@ public record ServerConfig(
                         metrics,
                         numbers.watchProgressInterval(),
                         numbers.compaction(),
+                        backupFormat(flags),
                         AuthTokenFlag.read(flags, warnings),
                         numbers.tokenTtl(),
                         numbers.bcryptCost(),
@@ -253,6 +258,11 @@ public record ServerConfig(
         List<String> warnings = new ArrayList<>(flags.warnings());
         warnings.addAll(flags.notUnderstood());
         return warnings;
+    }
+
+    private static BackupFormat backupFormat(Flags flags) throws StartupException {
+        String name = choice(flags, "backup-format", "auto", BackupFormat.names());
+        return Objects.requireNonNull(BackupFormat.named(name));
     }
 
     private static InitialCluster cluster(

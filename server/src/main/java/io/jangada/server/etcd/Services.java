@@ -36,6 +36,7 @@ import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
 import io.jangada.server.etcd.lock.LockClaims;
 import io.jangada.server.etcd.lock.LockService;
+import io.jangada.server.etcd.maintenance.BackupSettings;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
 import io.jangada.server.etcd.maintenance.ReflectionService;
@@ -120,6 +121,7 @@ public final class Services {
             LeaseRenewalBatcher leasing,
             AuthSettings users,
             ServiceLimits bounds,
+            BackupSettings backups,
             boolean timed) {
         Guard guard = new Guard(users.auth());
         RequestExecutor calls = new RequestExecutor(replica, limits, guard);
@@ -127,7 +129,7 @@ public final class Services {
         List<BindableService> built =
                 List.of(
                         new KvService(calls, guard),
-                        new MaintenanceService(calls, guard),
+                        new MaintenanceService(calls, guard, backups).withBackupFormats(),
                         new ClusterService(calls, reconfiguring),
                         new WatchService(calls, watching, bounds, guard),
                         new LeaseService(calls, leasing, guard),

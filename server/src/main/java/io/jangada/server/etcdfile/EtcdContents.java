@@ -46,6 +46,7 @@ final class EtcdContents {
     private final CRC32C hash = new CRC32C();
     private long compactRevision = -1;
     private String storageVersion = "";
+    private boolean hasRaftState;
     private long records;
     private long recordBytes;
 
@@ -106,6 +107,7 @@ final class EtcdContents {
                 storageVersion = EtcdRecords.ascii(entry.value());
                 check(VERSION.matcher(storageVersion).matches(), "the storage version is corrupt");
             }
+            case EtcdSchema.CONSISTENT_INDEX -> hasRaftState = true;
             default -> {} // The others describe etcd's Raft log.
         }
     }
@@ -121,6 +123,7 @@ final class EtcdContents {
                     alarms.add(
                             EtcdRecords.parse(AlarmMember.parser(), entry.key(), "an alarm")
                                     .getAlarm());
+            case EtcdSchema.MEMBERS_BUCKET -> hasRaftState = true;
             default -> {} // A restore makes a new cluster, so the old membership does not count.
         }
     }
@@ -137,13 +140,7 @@ final class EtcdContents {
         List<Lease> granted = new ArrayList<>();
         leases.forEach((id, lease) -> {
             long ttl = Math.clamp(lease.getTTL(), 1, Rules.TTL_MAX);
-            long remaining = lease.getRemainingTTL();
-            granted.add(
-                    new Lease(
-                            id,
-                            granted.size() + 1,
-                            ttl,
-                            remaining > 0 ? Math.min(remaining, ttl) : ttl));
+            granted.add(new Lease(id, granted.size() + 1, ttl, remainingSeconds(lease, ttl)));
         });
         return new ImportedImage.State(
                 keys.revision(),
@@ -152,6 +149,20 @@ final class EtcdContents {
                 auth.state(),
                 granted,
                 keys.eventOrders());
+    }
+
+    private long remainingSeconds(io.jangada.api.leasepb.Lease lease, long ttl) {
+        if (isJangadaBackup() && lease.hasJangadaRemainingTtl()) {
+            return Math.clamp(lease.getJangadaRemainingTtl(), 0, ttl);
+        }
+        return lease.getRemainingTTL() > 0 ? Math.min(lease.getRemainingTTL(), ttl) : ttl;
+    }
+
+    /**
+     * Whether Jangada wrote the file and no etcd has used it: it has no members and no log index.
+     */
+    boolean isJangadaBackup() {
+        return !hasRaftState;
     }
 
     EtcdKeyIndex keys() {

@@ -8,6 +8,7 @@ import io.jangada.server.backup.Sha256;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.bbolt.DamagedFileException;
+import io.jangada.server.etcd.state.Version;
 import io.jangada.server.etcdfile.EtcdKeyIndex.History;
 
 import java.io.IOException;
@@ -161,6 +162,11 @@ public final class EtcdSnapshotFile implements RestoreSource {
      */
     @Override
     public SnapshotStatus status() {
+        if (contents.isJangadaBackup()) {
+            // The same columns and meanings as for a backup in Jangada's own format.
+            return new SnapshotStatus(
+                    contents.hash(), revision(), keys(), fileBytes, Version.STORAGE);
+        }
         String version = contents.storageVersion();
         long keys =
                 version.isEmpty()

@@ -17,6 +17,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.jangada.api.internal.BackupMetadata;
 import io.jangada.server.admission.RequestMemoryLimit;
 
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,13 @@ public final class JsonGateway implements HttpService {
     private static Metadata metadata(HttpRequest request) {
         Metadata metadata = newGatewayMetadata();
         RequestHeaders headers = request.headers();
-        for (String name : List.of("authorization", "grpc-timeout", "hasleader", "token")) {
+        for (String name :
+                List.of(
+                        "authorization",
+                        "grpc-timeout",
+                        "hasleader",
+                        "token",
+                        BackupMetadata.FORMAT.name())) {
             // etcd's gateway forwards every header with this prefix. The services read only these.
             String value = headers.get("grpc-metadata-" + name);
             if (value == null && !name.equals("token")) {

@@ -27,6 +27,7 @@ import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.MemberChangeValidator;
 import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
+import io.jangada.server.etcd.maintenance.BackupSettings;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.state.AuthTokens;
@@ -328,6 +329,7 @@ public final class MemberServer implements AutoCloseable {
                                 config.receiveBytesMax(),
                                 config.watchProgressInterval(),
                                 Duration.ofMillis(config.electionMillis())),
+                        new BackupSettings(config.backupFormat(), config.dataDir()),
                         config.extensiveMetrics());
         MemberMetrics metrics =
                 new MemberMetrics(

@@ -8,8 +8,10 @@ import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Span;
+import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
@@ -38,6 +40,7 @@ class BackupFileTest {
 
     @TempDir private Path folder;
     private Path file = Path.of("");
+    private int clusterVersion = 1;
 
     @BeforeEach
     void name() {
@@ -56,7 +59,14 @@ class BackupFileTest {
             bytes += piece.size();
         }
         return new BackupHeader(
-                -7, snapshot.revision(), snapshot.compactRevision(), keys, bytes, 12, "3.6.0");
+                -7,
+                snapshot.revision(),
+                snapshot.compactRevision(),
+                keys,
+                bytes,
+                12,
+                "3.6.0",
+                clusterVersion);
     }
 
     private static byte[] written(BackupHeader header, Image snapshot) {
@@ -132,7 +142,8 @@ class BackupFileTest {
                         5,
                         header.snapshotBytes(),
                         99,
-                        "3.6.0");
+                        "3.6.0",
+                        1);
         BackupFile other = read(written(elsewhere, database.snapshot()));
         assertThat(other.hash()).isEqualTo(one.hash());
         assertThat(other.sha256()).isNotEqualTo(one.sha256());
@@ -258,12 +269,42 @@ class BackupFileTest {
     @Test
     void recognizesNewerFormat() {
         byte[] newer = small();
-        ByteBuffer.wrap(newer).putInt(8, 2);
+        ByteBuffer.wrap(newer).putInt(8, 3);
         ByteBuffer.wrap(newer).putInt(508, BackupLayout.crc(ByteBuffer.wrap(newer, 0, 508)));
         assertInvalid(
                 newer,
-                " at 8: backup format 2 is not supported, only 1; use the version of Jangada that"
-                        + " wrote it");
+                " at 8: backup format 3 is not supported, only 1 and 2; use the version of Jangada"
+                        + " that wrote it");
+    }
+
+    /** 0.4.0 reads format 1 only, and names any other format in its refusal. */
+    @Test
+    void formatFollowsTheClusterVersion() throws Exception {
+        byte[] initial = small();
+        assertThat(ByteBuffer.wrap(initial).getInt(8)).isOne();
+        assertThat(Arrays.copyOfRange(initial, 96, 508)).containsOnly(0);
+        assertThat(read(initial).header().clusterVersion()).isOne();
+
+        clusterVersion = 2;
+        byte[] raised = written(header(1), database.snapshot());
+        assertThat(ByteBuffer.wrap(raised).getInt(8)).isEqualTo(2);
+        assertThat(read(raised).header().clusterVersion()).isEqualTo(2);
+
+        clusterVersion = 3;
+        assertInvalid(
+                written(header(1), database.snapshot()),
+                " at 96: cluster version 3 is not supported, only 1 to 2; use the version of"
+                        + " Jangada that wrote it");
+    }
+
+    @Test
+    void rejectsStoreThatIsNewerThanTheHeaderSays() {
+        database.clusterVersionRaised(2);
+        List<Operation> puts =
+                List.of(Put.of(Key.of("b"), Value.EMPTY), Put.of(Key.of("a"), Value.EMPTY));
+        database.apply(++index, Commands.encode(new Txn(List.of(), puts, List.of()), QUOTA));
+        assertThatThrownBy(() -> read(written(header(2), database.snapshot())))
+                .hasMessageContaining("the store needs cluster version 2, but the header says 1");
     }
 
     /** These files have valid checksums, but Jangada would not write them. */
@@ -276,7 +317,7 @@ class BackupFileTest {
                         "the store has revision 2, compact revision -1 and 1 keys, but the header"
                                 + " says 2, -1 and 2");
         Bytes other = Bytes.utf8("no image of a store");
-        BackupHeader header = new BackupHeader(1, 2, -1, 1, other.size(), 3, "3.6.0");
+        BackupHeader header = new BackupHeader(1, 2, -1, 1, other.size(), 3, "3.6.0", 1);
         assertThatThrownBy(() -> read(written(header, Image.of(other))))
                 .hasMessageContaining("malformed snapshot: unexpected end of input");
         byte[] impossible = small();

@@ -14,13 +14,14 @@ import java.util.List;
 
 /** Compares the backup format that DESIGN.md documents with the bytes that the code writes. */
 final class BackupFormatDocumentationTest {
-    private final ByteBuffer header = new BackupHeader(11, 12, 13, 14, 15, 16, "3.6.0").encode();
+    private final ByteBuffer header =
+            new BackupHeader(11, 12, 13, 14, 15, 16, "3.6.0", 17).encode();
 
     @Test
     void documentsMagicVersionAndChunkSize() throws IOException {
         assertThat(row("magic").getLast()).isEqualTo(quoted(ascii(field("magic"))));
         assertThat(row("format version").getLast())
-                .isEqualTo(quoted(field("format version").getInt()));
+                .startsWith(quoted(field("format version").getInt()));
         assertThat(row("chunk size").getLast()).isEqualTo(quoted(field("chunk size").getInt()));
     }
 
@@ -33,6 +34,7 @@ final class BackupFormatDocumentationTest {
         assertThat(field("snapshot size").getLong()).isEqualTo(15);
         assertThat(field("log index").getLong()).isEqualTo(16);
         assertThat(ascii(field("storage version"))).isEqualTo("3.6.0" + "\0".repeat(27));
+        assertThat(field("cluster version").getInt()).isEqualTo(17);
         int checked = number("checksum", 1);
         assertThat(field("checksum").getInt())
                 .isEqualTo(BackupLayout.crc(header.slice(0, checked)));

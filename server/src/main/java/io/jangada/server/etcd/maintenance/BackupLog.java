@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.maintenance;
 
+import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StoreEventLog;
@@ -26,9 +27,16 @@ record BackupLog(Supplier<String> member, LongSupplier term) {
                 () -> replica.status().currentTerm());
     }
 
-    void sent(long index, long revision, long bytes) {
-        String event = "sent a backup of revision " + revision + " at index " + index;
-        LOG.log(Level.INFO, line(event) + ": " + bytes + " bytes");
+    /** Identifies one backup. */
+    record Summary(BackupFormat format, long index, long revision) {}
+
+    void sent(Summary backup, long bytes) {
+        String event = "sent a backup of revision " + backup.revision + " at index " + backup.index;
+        LOG.log(Level.INFO, line(event) + ": " + bytes + " bytes in format " + backup.format);
+    }
+
+    void notSpooled(String reason) {
+        LOG.log(Level.WARNING, line("sends a backup from memory") + ": " + reason);
     }
 
     void aborted(String reason) {

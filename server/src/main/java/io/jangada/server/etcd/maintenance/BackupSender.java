@@ -2,34 +2,46 @@ package io.jangada.server.etcd.maintenance;
 
 import com.google.protobuf.UnsafeByteOperations;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
-import io.jangada.database.StoreImage;
 import io.jangada.node.ImageOutcome;
 import io.jangada.raft.Bytes;
-import io.jangada.server.backup.BackupHeader;
-import io.jangada.server.backup.BackupWriter;
+import io.jangada.server.backup.BackupFormat;
+import io.jangada.server.backup.BackupSpool;
+import io.jangada.server.backup.BackupSpool.SpooledBackup;
+import io.jangada.server.backup.BackupStream;
+import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.log.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Streams backups to clients. Each backup reads a snapshot taken at its start, while writes
- * continue. Chunks are produced only as fast as the client reads them.
+ * continue. It is spooled to disk at once, which releases the snapshot, and is then sent as fast as
+ * the client reads. If the disk has no room, it is sent from the snapshot instead.
  */
 final class BackupSender {
+    /** How often a backup that waits for its client checks the memory or disk that it holds. */
+    private static final Duration RESOURCE_CHECK_INTERVAL = Duration.ofMillis(100);
+
     private final Consumer<Consumer<ImageOutcome>> snapshots;
-    private final long clusterId;
+    private final BackupEncoder encoder;
+    private final BackupSpool spool;
     private final BackupLimits limits;
     private final BackupLog log;
 
@@ -37,16 +49,21 @@ final class BackupSender {
     private final AtomicInteger inProgress = new AtomicInteger();
 
     /**
-     * Limits on backups. An open snapshot keeps overwritten data in memory for as long as it is
-     * read.
+     * Limits on backups.
      *
-     * @param backupsMax the most concurrent backups
+     * @param backupsMax the most concurrent backups, and thus spool files
      * @param stallCheckInterval the interval at which a client's progress is checked
      * @param chunksPerIntervalMin the fewest chunks that a client must read per interval
      */
-    record BackupLimits(int backupsMax, Duration stallCheckInterval, int chunksPerIntervalMin) {
-        static final BackupLimits DEFAULT =
-                new BackupLimits(2, Duration.ofSeconds(60), 32); // a MiB a minute
+    record BackupLimits(
+            int backupsMax,
+            Duration stallCheckInterval,
+            int chunksPerIntervalMin,
+            BackupMemoryLimit memory) {
+        /** Two backups, each read at a MiB a minute or more. */
+        static BackupLimits standard(BackupMemoryLimit memory) {
+            return new BackupLimits(2, Duration.ofSeconds(60), 32, memory);
+        }
     }
 
     /**
@@ -54,26 +71,28 @@ final class BackupSender {
      */
     BackupSender(
             Consumer<Consumer<ImageOutcome>> snapshots,
-            long clusterId,
+            BackupEncoder encoder,
+            BackupSpool spool,
             BackupLimits limits,
             BackupLog log) {
-        this.log = log;
         this.snapshots = snapshots;
-        this.clusterId = clusterId;
+        this.encoder = encoder;
+        this.spool = spool;
         this.limits = limits;
+        this.log = log;
     }
 
     /**
      * Starts a backup. Called on the connection's event loop; the work runs on the blocking
      * executor.
      */
-    void send(ServerCallStreamObserver<SnapshotResponse> out) {
+    void send(BackupFormat format, ServerCallStreamObserver<SnapshotResponse> out) {
         if (inProgress.incrementAndGet() > limits.backupsMax) {
             inProgress.decrementAndGet();
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             return;
         }
-        BackupTransfer transfer = new BackupTransfer(CallContext.current(), out);
+        BackupTransfer transfer = new BackupTransfer(CallContext.current(), format, out);
         out.setOnCancelHandler(transfer::wake);
         out.setOnReadyHandler(transfer::wake);
         snapshots.accept(transfer::onSnapshot);
@@ -86,14 +105,28 @@ final class BackupSender {
      */
     private final class BackupTransfer {
         private final CallContext call;
+        private final BackupFormat choice;
         private final ServerCallStreamObserver<SnapshotResponse> out;
         private final AtomicInteger wakes = new AtomicInteger();
         private final ScheduledFuture<?> stallCheck;
+        private final ScheduledFuture<?> resourceCheck;
 
+        /** The answer to the request for a snapshot, until the backup has started from it. */
         private volatile @Nullable ImageOutcome outcome;
-        private @Nullable BackupWriter writer;
-        private boolean ended;
 
+        /**
+         * The snapshot while it is open. This and {@link #overMemoryLimit} hold on to the store.
+         */
+        private @Nullable ServerSnapshot snapshot;
+
+        private BooleanSupplier overMemoryLimit = limits.memory.track();
+
+        /** What to send; null until the file is ready. The stall check reads it. */
+        private volatile @Nullable BackupStream stream;
+
+        private BackupLog.@Nullable Summary summary;
+
+        private boolean ended;
         private long chunks;
         private long sentBytes;
 
@@ -103,20 +136,27 @@ final class BackupSender {
         private long chunksAtLastCheck = -1; // no check has run yet
         private volatile boolean stalled;
 
-        BackupTransfer(CallContext call, ServerCallStreamObserver<SnapshotResponse> out) {
+        BackupTransfer(
+                CallContext call,
+                BackupFormat choice,
+                ServerCallStreamObserver<SnapshotResponse> out) {
             this.call = call;
+            this.choice = choice;
             this.out = out;
-            long intervalMillis = limits.stallCheckInterval.toMillis();
-            this.stallCheck =
-                    call.eventLoop()
-                            .scheduleWithFixedDelay(
-                                    this::checkForStall,
-                                    intervalMillis,
-                                    intervalMillis,
-                                    TimeUnit.MILLISECONDS);
+            this.stallCheck = repeat(this::checkForStall, limits.stallCheckInterval);
+            this.resourceCheck = repeat(this::wake, RESOURCE_CHECK_INTERVAL);
+        }
+
+        private ScheduledFuture<?> repeat(Runnable task, Duration interval) {
+            long millis = interval.toMillis();
+            return call.eventLoop()
+                    .scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
         }
 
         private void checkForStall() {
+            if (stream == null) {
+                return; // The client is waiting for the server.
+            }
             if (chunksAtLastCheck >= 0
                     && sentChunks - chunksAtLastCheck < limits.chunksPerIntervalMin) {
                 stalled = true;
@@ -125,8 +165,8 @@ final class BackupSender {
             chunksAtLastCheck = sentChunks;
         }
 
-        void onSnapshot(ImageOutcome snapshot) {
-            outcome = snapshot;
+        void onSnapshot(ImageOutcome taken) {
+            outcome = taken;
             wake();
         }
 
@@ -147,89 +187,89 @@ final class BackupSender {
         }
 
         private void step() {
-            switch (outcome) {
-                case null -> {} // Wait for the snapshot: it must be closed even if the client left.
-                case ImageOutcome.Refused(var reason) -> {
-                    end(null);
-                    log.aborted(
-                            String.valueOf(
-                                    EtcdError.of(reason).exception().getStatus().getDescription()));
-                    out.onError(EtcdError.of(reason).exception());
-                }
-                case ImageOutcome.Taken(var index, ServerStateMachine.ServerSnapshot snapshot) ->
-                        send(index, snapshot);
-                case ImageOutcome.Taken _, ImageOutcome.None _ ->
-                        throw new IllegalStateException(
-                                "expected a snapshot of the store, got " + outcome);
-            }
-        }
-
-        private void send(long index, ServerStateMachine.ServerSnapshot snapshot) {
             try {
-                if (writer == null) {
-                    writer = createWriter(index, snapshot.store());
+                // Wait for the snapshot: it must be closed even if the client left.
+                ImageOutcome arrived = outcome;
+                if (arrived != null) {
+                    outcome = null;
+                    start(arrived);
                 }
-                BackupWriter source = writer;
-                while (source != null && !ended && !isAbandoned() && out.isReady()) {
-                    sendChunk(source, index, snapshot);
+                BackupStream source = stream;
+                if (source instanceof SpooledBackup spooled && spooled.isSpaceNeeded()) {
+                    abort(EtcdError.SNAPSHOT_DISK_FULL.exception(), "the disk is almost full");
                 }
+                while (source != null && !ended && !abortIfAbandoned() && out.isReady()) {
+                    sendChunk(source);
+                }
+            } catch (StatusRuntimeException refused) {
+                abort(refused, String.valueOf(refused.getStatus().getDescription()));
             } catch (RuntimeException fault) {
-                // A bug must not leave the client waiting forever.
+                // A bug or an unreadable spool must not leave the client waiting forever.
                 System.getLogger(BackupSender.class.getName())
                         .log(System.Logger.Level.ERROR, "sending a backup failed", fault);
-                end(snapshot);
-                out.onError(
-                        io.grpc.Status.INTERNAL
-                                .withDescription(
-                                        "the backup failed: " + ExceptionMessages.describe(fault))
-                                .asRuntimeException());
-                return;
+                String cause = ExceptionMessages.describe(fault);
+                abort(
+                        Status.INTERNAL
+                                .withDescription("the backup failed: " + cause)
+                                .asRuntimeException(),
+                        cause);
             }
-            if (!ended && isAbandoned()) {
-                end(snapshot);
-                log.aborted(
-                        stalled ? "the client read too slowly" : "the client cancelled the call");
-                if (!out.isCancelled()) {
-                    out.onError(EtcdError.SNAPSHOT_STUCK.exception());
+        }
+
+        private void start(ImageOutcome arrived) {
+            switch (arrived) {
+                case ImageOutcome.Refused(var reason) -> throw EtcdError.of(reason).exception();
+                case ImageOutcome.Taken(var index, ServerSnapshot taken) -> {
+                    snapshot = taken;
+                    if (!abortIfAbandoned()) {
+                        EncodedBackup backup = encoder.encode(choice, index, taken.store());
+                        summary =
+                                new BackupLog.Summary(
+                                        backup.format(), index, taken.store().revision());
+                        stream = spoolIfPossible(backup);
+                    }
                 }
+                case ImageOutcome.Taken _, ImageOutcome.None _ ->
+                        throw new IllegalStateException(
+                                "expected a snapshot of the store, got " + arrived);
             }
         }
 
-        private boolean isAbandoned() {
-            return out.isCancelled() || stalled;
-        }
-
-        /**
-         * Reads the snapshot once to measure it, because the header contains its size. Returns null
-         * if the client cancelled.
-         */
-        private @Nullable BackupWriter createWriter(long index, StoreImage snapshot) {
-            StoreImage measured = snapshot.reopen();
-            long bytes = 0;
-            for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
-                if (out.isCancelled()) {
+        /** Returns the stream to send, or null if the backup was aborted meanwhile. */
+        private @Nullable BackupStream spoolIfPossible(EncodedBackup backup) {
+            try {
+                SpooledBackup spooled = spool.write(backup.streams().get(), this::abortIfAbandoned);
+                releaseSnapshot();
+                return spooled;
+            } catch (IOException failed) {
+                if (ended) {
                     return null;
                 }
-                bytes += piece.size();
+                log.notSpooled(ExceptionMessages.describe(failed));
+                return backup.streams().get();
             }
-            BackupHeader header =
-                    new BackupHeader(
-                            clusterId,
-                            snapshot.revision(),
-                            snapshot.compactRevision(),
-                            measured.keys(),
-                            bytes,
-                            index,
-                            Version.STORAGE);
-            return new BackupWriter(header, snapshot);
         }
 
-        private void sendChunk(
-                BackupWriter source, long index, ServerStateMachine.ServerSnapshot snapshot) {
+        /** Ends the backup if it must not go on, and returns whether it did. */
+        private boolean abortIfAbandoned() {
+            if (out.isCancelled()) {
+                end();
+                log.aborted("the client cancelled the call");
+            } else if (stalled) {
+                abort(EtcdError.SNAPSHOT_STUCK.exception(), "the client read too slowly");
+            } else if (overMemoryLimit.getAsBoolean()) {
+                abort(
+                        EtcdError.SNAPSHOT_OUT_OF_MEMORY.exception(),
+                        "it kept too much compacted history in memory");
+            }
+            return ended;
+        }
+
+        private void sendChunk(BackupStream source) {
             Bytes chunk = source.next();
             if (chunk == null) {
-                log.sent(index, snapshot.store().revision(), sentBytes);
-                end(snapshot);
+                log.sent(Objects.requireNonNull(summary), sentBytes);
+                end();
                 out.onCompleted();
                 return;
             }
@@ -243,13 +283,35 @@ final class BackupSender {
                             .build());
         }
 
-        private void end(ServerStateMachine.@Nullable ServerSnapshot snapshot) {
-            ended = true;
-            stallCheck.cancel(false);
-            inProgress.decrementAndGet();
+        private void abort(StatusRuntimeException error, String reason) {
+            if (ended) {
+                return;
+            }
+            end();
+            log.aborted(reason);
+            if (!out.isCancelled()) {
+                out.onError(error);
+            }
+        }
+
+        private void releaseSnapshot() {
             if (snapshot != null) {
                 snapshot.close();
+                snapshot = null;
             }
+            overMemoryLimit = () -> false;
+        }
+
+        private void end() {
+            ended = true;
+            stallCheck.cancel(false);
+            resourceCheck.cancel(false);
+            if (stream instanceof SpooledBackup spooled) {
+                spooled.close();
+            }
+            stream = null;
+            inProgress.decrementAndGet();
+            releaseSnapshot();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.maintenance;
 
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AlarmMember;
@@ -32,6 +34,8 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.server.backup.BackupFormat;
+import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -50,17 +54,26 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final Guard guard;
     private final Replica replica;
     private final BackupSender backups;
+    private final BackupFormat backupFormat;
 
-    public MaintenanceService(RequestExecutor executor, Guard guard) {
+    public MaintenanceService(RequestExecutor executor, Guard guard, BackupSettings settings) {
         this.guard = guard;
         this.executor = executor;
         this.replica = executor.replica();
         this.backups =
                 new BackupSender(
                         replica::snapshot,
-                        replica.clusterId(),
-                        BackupSender.BackupLimits.DEFAULT,
+                        BackupEncoder.of(replica),
+                        new BackupSpool(settings.spoolDirectory()),
+                        BackupSender.BackupLimits.standard(
+                                BackupMemoryLimit.ofHeap(replica::store)),
                         BackupLog.of(replica));
+        this.backupFormat = settings.format();
+    }
+
+    /** Returns this service such that a Snapshot call can choose the backup's format. */
+    public BindableService withBackupFormats() {
+        return () -> ServerInterceptors.intercept(this, new BackupFormatInterceptor());
     }
 
     @Override
@@ -155,7 +168,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
-        backups.send((ServerCallStreamObserver<SnapshotResponse>) out);
+        backups.send(
+                BackupFormatInterceptor.requestedOr(backupFormat),
+                (ServerCallStreamObserver<SnapshotResponse>) out);
     }
 
     @Override

@@ -11,25 +11,41 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.database.Commands;
 import io.jangada.database.Database;
+import io.jangada.kv.Command;
+import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
 import io.jangada.kv.Value;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
+import io.jangada.node.Loader;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
+import io.jangada.server.backup.BackupFormat;
+import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.state.ServerStateMachine;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -42,12 +58,28 @@ class BackupSenderTest {
     private final Database database = new Database();
     private final AtomicInteger openSnapshots = new AtomicInteger();
 
+    @TempDir private Path folder;
+
+    /** With no free space, which is the default here, backups are sent from the snapshot. */
+    private final AtomicLong freeBytes = new AtomicLong();
+
+    private long memoryBytesMax = Long.MAX_VALUE;
+
     @BeforeEach
     void fill() {
         for (int i = 0; i < 20; i++) {
-            Put put = Put.of(Key.of("k" + i), Value.of("v".repeat(100_000)));
-            database.apply(i + 1, Commands.encode(put, Long.MAX_VALUE));
+            apply(Put.of(Key.of("k" + i), Value.of("v".repeat(100_000))));
         }
+    }
+
+    private void apply(Command command) {
+        database.apply(1, Commands.encode(command, Long.MAX_VALUE));
+    }
+
+    /** Replaces all two megabytes of the store. */
+    private void overwriteAndCompact() {
+        fill();
+        apply(new Compact(database.store().revision()));
     }
 
     /** Returns a snapshot that is counted until it is closed. */
@@ -70,15 +102,42 @@ class BackupSenderTest {
     }
 
     private BackupSender backups(Duration stallCheckInterval) {
+        return backups(callback -> callback.accept(takeSnapshot()), 2, stallCheckInterval);
+    }
+
+    private BackupSender backups(
+            Consumer<Consumer<ImageOutcome>> snapshots,
+            int backupsMax,
+            Duration stallCheckInterval) {
+        BackupMemoryLimit memory = new BackupMemoryLimit(database::store, memoryBytesMax);
         return new BackupSender(
-                callback -> callback.accept(takeSnapshot()),
-                7,
-                new BackupSender.BackupLimits(2, stallCheckInterval, 2),
+                snapshots,
+                new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
+                new BackupSpool(folder, freeBytes::get),
+                new BackupSender.BackupLimits(backupsMax, stallCheckInterval, 2, memory),
                 LOG);
+    }
+
+    /** The number of this process's open files in the spool directory, with or without a name. */
+    private long openSpoolFiles() throws IOException {
+        String directory = folder.toRealPath().toString();
+        long open = 0;
+        try (DirectoryStream<Path> descriptors =
+                Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    open += Files.readSymbolicLink(descriptor).startsWith(directory) ? 1 : 0;
+                } catch (NoSuchFileException _) {
+                    // Another thread has closed it.
+                }
+            }
+        }
+        return open;
     }
 
     /** Reads only as many responses as the test allows. */
     private static final class FakeClient extends ServerCallStreamObserver<SnapshotResponse> {
+        private final List<SnapshotResponse> responses = new CopyOnWriteArrayList<>();
         private volatile int allowed;
         private volatile int received;
         private volatile boolean cancelled;
@@ -109,6 +168,7 @@ class BackupSenderTest {
             int all = received + 1;
             received = all;
             last = response;
+            responses.add(response);
         }
 
         @Override
@@ -155,12 +215,16 @@ class BackupSenderTest {
     }
 
     private static FakeClient send(BackupSender backups, int allowed) {
+        return send(backups, BackupFormat.AUTO, allowed);
+    }
+
+    private static FakeClient send(BackupSender backups, BackupFormat format, int allowed) {
         FakeClient client = new FakeClient();
         client.allowed = allowed;
         ServiceRequestContext call =
                 ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/snapshot"));
         try (var _ = call.push()) {
-            backups.send(client);
+            backups.send(format, client);
         }
         return client;
     }
@@ -190,6 +254,82 @@ class BackupSenderTest {
         assertThat(openSnapshots).hasValue(0);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"ETCD", "JANGADA"})
+    void spoolingReleasesTheSnapshotAndChangesNoMessage(BackupFormat format) throws Exception {
+        FakeClient direct = send(backups(LONG), format, 1_000);
+        assertThat(direct.awaitStatus()).isEqualTo(Status.OK);
+
+        freeBytes.set(Long.MAX_VALUE);
+        memoryBytesMax = 3_000_000;
+        FakeClient slow = send(backups(LONG), format, 1);
+        await(() -> slow.received == 1);
+        assertThat(openSnapshots).hasValue(0);
+        assertThat(openSpoolFiles()).isOne();
+        assertThat(folder).as("what a crash would leave").isEmptyDirectory();
+        overwriteAndCompact();
+        slow.allow(1_000);
+        assertThat(slow.awaitStatus()).isEqualTo(Status.OK);
+        assertThat(slow.responses).isEqualTo(direct.responses);
+        assertThat(openSpoolFiles()).isZero();
+    }
+
+    @Test
+    void freesSpoolWhenClientCancels() throws Exception {
+        freeBytes.set(Long.MAX_VALUE);
+        BackupSender backups = backups(callback -> callback.accept(takeSnapshot()), 1, LONG);
+        FakeClient client = send(backups, 1);
+        await(() -> client.received == 1);
+        client.cancel();
+        await(() -> send(backups, 1_000).awaitStatus().isOk());
+        assertThat(openSpoolFiles()).isZero();
+    }
+
+    @Test
+    void givesUpSpoolWhenTheDiskFills() throws Exception {
+        freeBytes.set(Long.MAX_VALUE);
+        FakeClient client = send(backups(LONG), 1);
+        await(() -> client.received == 1);
+        freeBytes.set(100 << 20);
+        assertThat(client.awaitStatus().getDescription()).contains("disk is almost full");
+        assertThat(openSpoolFiles()).isZero();
+    }
+
+    @Test
+    void abortsUnspooledBackupThatKeepsTooMuchCompactedHistory() {
+        memoryBytesMax = 5_000_000;
+        FakeClient client = send(backups(LONG), 1);
+        await(() -> client.received == 1);
+        overwriteAndCompact();
+        client.allow(1);
+        await(() -> client.received == 2);
+        overwriteAndCompact();
+        assertThat(client.awaitStatus().getDescription())
+                .contains("keeps too much compacted history in memory");
+        assertThat(openSnapshots).hasValue(0);
+    }
+
+    @Test
+    void abortsUnspooledBackupThatKeepsAReplacedStore() {
+        memoryBytesMax = 3_000_000;
+        FakeClient client = send(backups(LONG), 1);
+        await(() -> client.received == 1);
+        Loader restorer = database.restorer();
+        try (Image snapshot = database.snapshot()) {
+            for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
+                restorer.take(piece);
+            }
+        }
+        restorer.end();
+        assertThat(client.awaitStatus().getDescription()).contains("in memory");
+    }
+
+    @Test
+    void backsUpStoreThatExceedsTheMemoryLimitByItself() {
+        memoryBytesMax = 1;
+        assertThat(send(backups(LONG), 1_000).awaitStatus()).isEqualTo(Status.OK);
+    }
+
     @Test
     void closesSnapshotWhenClientCancels() {
         BackupSender backups = backups(LONG);
@@ -207,9 +347,7 @@ class BackupSenderTest {
     @Test
     void closesSnapshotThatArrivesAfterCancellation() {
         List<Consumer<ImageOutcome>> snapshotRequests = new ArrayList<>();
-        BackupSender backups =
-                new BackupSender(
-                        snapshotRequests::add, 7, new BackupSender.BackupLimits(1, LONG, 2), LOG);
+        BackupSender backups = backups(snapshotRequests::add, 1, LONG);
         FakeClient client = send(backups, 3);
         client.cancel();
         snapshotRequests.getFirst().accept(takeSnapshot());
@@ -274,11 +412,10 @@ class BackupSenderTest {
     @Test
     void reportsThatMemberHasStopped() {
         BackupSender backups =
-                new BackupSender(
+                backups(
                         callback -> callback.accept(new ImageOutcome.Refused(Reason.STOPPED)),
-                        7,
-                        new BackupSender.BackupLimits(1, LONG, 2),
-                        LOG);
+                        1,
+                        LONG);
         for (int i = 0; i < 2; i++) {
             FakeClient client = send(backups, 1);
             assertThat(client.awaitStatus().getDescription())

@@ -1,0 +1,92 @@
+package io.jangada.server.etcd.maintenance;
+
+import io.jangada.database.StoreImage;
+import io.jangada.raft.Bytes;
+import io.jangada.server.backup.BackupFormat;
+import io.jangada.server.backup.BackupHeader;
+import io.jangada.server.backup.BackupStream;
+import io.jangada.server.backup.BackupWriter;
+import io.jangada.server.backup.HashingStream;
+import io.jangada.server.bbolt.BboltWriter;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcdfile.EtcdSnapshotWriter;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Encodes snapshots of one member's store as backup files.
+ *
+ * @param clusterVersion the version that the member has applied
+ * @param reportsNoSpace whether the member reports the NOSPACE alarm. The store's own flag outlasts
+ *     a restart with a larger quota, until the next write.
+ */
+record BackupEncoder(
+        long clusterId, long memberId, IntSupplier clusterVersion, BooleanSupplier reportsNoSpace) {
+
+    /**
+     * A backup that can be read any number of times while its snapshot is open.
+     *
+     * @param format never {@link BackupFormat#AUTO}
+     */
+    record EncodedBackup(BackupFormat format, Supplier<BackupStream> streams) {}
+
+    static BackupEncoder of(Replica replica) {
+        return new BackupEncoder(
+                replica.clusterId(),
+                replica.self().value(),
+                replica::clusterVersion,
+                replica::isFull);
+    }
+
+    /**
+     * Reads the snapshot once to measure the file, because both formats begin with its size.
+     *
+     * @param index the last log entry that the snapshot covers
+     * @throws io.grpc.StatusRuntimeException if the chosen format cannot hold the store
+     */
+    EncodedBackup encode(BackupFormat choice, long index, StoreImage snapshot) {
+        // Read after the snapshot was taken, so it is no lower than the snapshot's format needs.
+        int version = clusterVersion.getAsInt();
+        BackupFormat format = choice.at(version);
+        if (format == BackupFormat.ETCD && !EtcdSnapshotWriter.canHold(snapshot.auth())) {
+            if (choice == BackupFormat.ETCD) {
+                throw EtcdError.SNAPSHOT_NAME_TOO_LONG.exception();
+            }
+            format = BackupFormat.JANGADA;
+        }
+        return new EncodedBackup(
+                format,
+                format == BackupFormat.ETCD ? etcd(snapshot) : jangada(index, snapshot, version));
+    }
+
+    private Supplier<BackupStream> etcd(StoreImage snapshot) {
+        boolean alarm = snapshot.contents().isFull() && reportsNoSpace.getAsBoolean();
+        BboltWriter database =
+                EtcdSnapshotWriter.database(
+                        snapshot.contents(), snapshot.auth(), alarm ? memberId : 0);
+        return () -> new HashingStream(database.iterator(), database.bytes());
+    }
+
+    private Supplier<BackupStream> jangada(long index, StoreImage snapshot, int version) {
+        StoreImage measured = snapshot.reopen();
+        long bytes = 0;
+        for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
+            bytes += piece.size();
+        }
+        BackupHeader header =
+                new BackupHeader(
+                        clusterId,
+                        snapshot.revision(),
+                        snapshot.compactRevision(),
+                        measured.keys(),
+                        bytes,
+                        index,
+                        Version.STORAGE,
+                        version);
+        return () -> new BackupWriter(header, snapshot.reopen());
+    }
+}
