@@ -28,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 /** {@code --max-cluster-version}, and how a member reports the cluster version. */
 final class ClusterVersionTest {
     private static final String HOLD = "--max-cluster-version=1";
+    private static final String ID = " \\([0-9a-f]+\\) ";
 
     @TempDir private Path folder;
 
@@ -49,6 +50,39 @@ final class ClusterVersionTest {
                 TestMember.start(folder.resolve("data"), "--election-timeout=2000")) {
             assertVersions(member, 2, 2);
             awaitLine("the cluster version is 2");
+        }
+    }
+
+    @Test
+    void versionRisesWhenTheLastMemberDropsItsHold() throws Exception {
+        List<Integer> ports = FreePorts.free(2);
+        try (TestMember free = TestMember.launch(folder, ports, 0)) {
+            try (TestMember holding = TestMember.launch(folder, ports, 1, HOLD)) {
+                free.awaitReady();
+                holding.awaitReady();
+                awaitLine(
+                        "the cluster version stays at 1: m1" + ID + "has --max-cluster-version 1");
+                assertVersions(free, 1, 2);
+                assertVersions(holding, 1, 1);
+            }
+            try (TestMember released = TestMember.launch(folder, ports, 1)) {
+                released.awaitReady();
+                awaitLine("the cluster version rose from 1 to 2; no member can go back .*");
+                MetricsScrape.await(free, "jangada_cluster_version", version -> version == 2);
+                MetricsScrape.await(released, "jangada_cluster_version", version -> version == 2);
+            }
+        }
+    }
+
+    @Test
+    void memberThatNeverStartedHoldsTheVersion() throws Exception {
+        List<Integer> ports = FreePorts.free(3);
+        try (TestMember first = TestMember.launch(folder, ports, 0);
+                TestMember second = TestMember.launch(folder, ports, 1)) {
+            first.awaitReady();
+            second.awaitReady();
+            awaitLine("the cluster version stays at 1: m2" + ID + "has not connected");
+            assertVersions(first, 1, 2);
         }
     }
 

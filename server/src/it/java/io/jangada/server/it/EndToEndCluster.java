@@ -108,9 +108,14 @@ final class EndToEndCluster
 
     /** Starts all members, for a test that does not use this as an extension. */
     void startAll() throws IOException {
+        startAll(JangadaCommand.server());
+    }
+
+    /** Starts all members with the command {@code server}, for example that of another release. */
+    void startAll(List<String> server) throws IOException {
         directory = DiskTempDirFactory.create();
         environment.open(directory);
-        IntStream.range(0, MEMBERS).forEach(this::start);
+        IntStream.range(0, MEMBERS).forEach(i -> start(i, command(i, data(i), server)));
         IntStream.range(0, MEMBERS).forEach(this::awaitServing);
     }
 
@@ -197,8 +202,15 @@ final class EndToEndCluster
 
     /** Returns the command that runs member {@code i} on the data directory {@code data}. */
     List<String> command(int i, Path data) {
+        return command(i, data, JangadaCommand.server());
+    }
+
+    /**
+     * Like {@link #command(int, Path)}, with {@code server} in the place of this build's server.
+     */
+    List<String> command(int i, Path data, List<String> server) {
         List<String> command = new ArrayList<>(environment.commandPrefix(i));
-        command.addAll(JangadaCommand.server());
+        command.addAll(server);
         command.addAll(command.indexOf("-cp"), jvmOptions);
         String client = scheme + endpoint(i);
         command.addAll(List.of("--name", name(i), "--data-dir", data.toString()));

@@ -23,6 +23,11 @@ final class JangadaCommand {
     }
 
     static List<String> server(List<String> options) {
+        return main(classPath(), options, "server");
+    }
+
+    /** Returns the command that runs the server module of any build with these arguments. */
+    static List<String> main(String classPath, List<String> options, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -31,7 +36,8 @@ final class JangadaCommand {
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(options);
         command.add("-Djangada.stopAtEndOfInput=true");
-        command.addAll(List.of("-cp", classPath(), "io.jangada.server.Main", "server"));
+        command.addAll(List.of("-cp", classPath, "io.jangada.server.Main"));
+        command.addAll(List.of(arguments));
         return command;
     }
 

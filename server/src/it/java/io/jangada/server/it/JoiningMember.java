@@ -112,8 +112,14 @@ final class JoiningMember implements AutoCloseable {
      * @param others the existing members, in the format of {@code --initial-cluster}
      */
     void start(String others, String... tracer) {
-        List<String> command = new ArrayList<>(List.of(tracer));
-        command.addAll(JangadaCommand.server());
+        List<String> server = new ArrayList<>(List.of(tracer));
+        server.addAll(JangadaCommand.server());
+        start(server, others);
+    }
+
+    /** Starts the process with the command {@code server}, for example that of another release. */
+    void start(List<String> server, String others) {
+        List<String> command = new ArrayList<>(server);
         command.addAll(List.of("--name", name, "--data-dir", data().toString()));
         String url = "http://" + endpoint;
         command.addAll(List.of("--listen-client-urls", url, "--advertise-client-urls", url));
