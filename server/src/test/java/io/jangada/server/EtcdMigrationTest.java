@@ -193,8 +193,10 @@ final class EtcdMigrationTest {
                         "Restored %d keys at revision %d to "
                                 .formatted(ranges.getLast().size(), last))
                 .contains("History: from revision " + compacted + "; leases: 1; users: 0;");
-        try (TestMember member = TestMember.start(restored());
+        // With this flag the version would stay at 1, had the restore not started it at 2.
+        try (TestMember member = TestMember.start(restored(), "--max-cluster-version=1");
                 Client client = member.client().build()) {
+            assertThat(member.replica().clusterVersion()).isEqualTo(2);
             assertThat(events(client, compacted, last)).isEqualTo(events);
             assertThat(ranges(client, compacted, last)).isEqualTo(ranges);
             assertThatThrownBy(() -> ranges(client, compacted - 1, compacted))

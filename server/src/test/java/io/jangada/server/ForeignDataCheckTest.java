@@ -13,6 +13,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.etcdfile.EtcdFileBuilder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,6 +108,34 @@ final class ForeignDataCheckTest {
                                 + ".jangada ");
         assertToolsRefuse(data(), "the data of another server, etcd", "snapshot restore");
         assertThat(contents()).isEqualTo(before);
+    }
+
+    /** The first member's --initial-cluster lacks those that were added later, as with kubeadm. */
+    @Test
+    void adviceForClusterListsTheMembersThatEtcdRecorded() throws IOException {
+        EtcdFileBuilder database = new EtcdFileBuilder();
+        for (String name : List.of("a", "b")) {
+            String json = "{\"name\":\"%s\",\"peerURLs\":[\"https://%s:1\"]}".formatted(name, name);
+            database.record("members", name, json.getBytes(StandardCharsets.UTF_8));
+        }
+        database.write(Files.createDirectories(data().resolve("member/snap")).resolve("db"));
+
+        assertThatThrownBy(() ->
+                        config(
+                                data(),
+                                "--name=a",
+                                "--initial-advertise-peer-urls=https://127.0.0.1:1",
+                                "--initial-cluster=a=https://127.0.0.1:1",
+                                "--initial-cluster-token=t",
+                                "--advertise-client-urls=http://127.0.0.1:2"))
+                .hasMessageContaining(
+                        "`etcdctl --endpoints http://127.0.0.1:2 snapshot save etcd-snapshot.db`")
+                .hasMessageContaining(
+                        "`jangada snapshot restore etcd-snapshot.db --data-dir %s.jangada --name a"
+                                + " --initial-cluster a=https://a:1,b=https://b:1"
+                                + " --initial-advertise-peer-urls https://a:1"
+                                + " --initial-cluster-token t`",
+                        data());
     }
 
     @Test

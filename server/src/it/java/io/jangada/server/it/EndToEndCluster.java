@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -113,8 +114,14 @@ final class EndToEndCluster
 
     /** Starts all members with the command {@code server}, for example that of another release. */
     void startAll(List<String> server) throws IOException {
+        startAll(server, _ -> {});
+    }
+
+    /** Also lets {@code prepare} fill each member's {@link #data} first. */
+    void startAll(List<String> server, IntConsumer prepare) throws IOException {
         directory = DiskTempDirFactory.create();
         environment.open(directory);
+        IntStream.range(0, MEMBERS).forEach(prepare);
         IntStream.range(0, MEMBERS).forEach(i -> start(i, command(i, data(i), server)));
         IntStream.range(0, MEMBERS).forEach(this::awaitServing);
     }
@@ -140,6 +147,9 @@ final class EndToEndCluster
             }
         }
         environment.close();
+        if (directory.toString().isEmpty()) {
+            return; // It never started, and the empty path is the working directory.
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
         }

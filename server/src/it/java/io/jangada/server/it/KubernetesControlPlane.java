@@ -9,6 +9,7 @@ import io.jangada.server.it.TestProcess.ExitResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,6 +23,9 @@ final class KubernetesControlPlane implements AutoCloseable {
      * running.
      */
     private static final String SCRIPT = "\"$@\" & cat >/dev/null; kill -KILL $!; wait";
+
+    /** The API server takes minutes to start on a loaded machine. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private final Path folder;
     private final TestCertificates certificates;
@@ -40,6 +44,16 @@ final class KubernetesControlPlane implements AutoCloseable {
 
     /** Starts the control plane on an empty or existing store, and waits until it is ready. */
     void start(List<String> endpoints) throws IOException {
+        startApiServer(endpoints, "--etcd-compaction-interval=3s");
+        run(
+                "kube-controller-manager",
+                "--kubeconfig=" + folder.resolve("config"),
+                "--leader-elect=false",
+                "--secure-port=0");
+    }
+
+    /** Starts only the API server, with one more flag, and waits until it is ready. */
+    void startApiServer(List<String> endpoints, String flag) throws IOException {
         Files.writeString(folder.resolve("tokens.csv"), "secret,admin,1,system:masters\n");
         Files.writeString(folder.resolve("config"), configuration());
         run(
@@ -48,7 +62,7 @@ final class KubernetesControlPlane implements AutoCloseable {
                 "--etcd-cafile=" + certificates.file("ca.crt"),
                 "--etcd-certfile=" + certificates.file("root.crt"),
                 "--etcd-keyfile=" + certificates.file("root.key"),
-                "--etcd-compaction-interval=3s",
+                flag,
                 "--bind-address=127.0.0.1",
                 "--secure-port=" + port,
                 "--tls-cert-file=" + certificates.file("db.crt"),
@@ -59,14 +73,9 @@ final class KubernetesControlPlane implements AutoCloseable {
                 "--service-account-key-file=" + certificates.file("db.crt"),
                 "--service-account-signing-key-file=" + certificates.file("db.key"),
                 "--service-cluster-ip-range=10.0.0.0/24");
-        assertThat(Await.within(Await.TIMEOUT, this::isReady))
+        assertThat(Await.within(START_TIMEOUT, this::isReady))
                 .as(() -> "Kubernetes is ready; it printed last:\n" + programs.getFirst().logTail())
                 .isTrue();
-        run(
-                "kube-controller-manager",
-                "--kubeconfig=" + folder.resolve("config"),
-                "--leader-elect=false",
-                "--secure-port=0");
     }
 
     private boolean isReady() {
