@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.apply.FragmentSnapshot;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
 import io.jangada.node.internal.apply.SnapshotTrigger;
@@ -62,11 +63,13 @@ public interface Loader {
      * {@code machine}.
      */
     static Loader ofMember(Loader machine) {
-        return SnapshotEnvelope.unwrap(
-                machine,
-                new SnapshotTrigger(SnapshotPolicy.DEFAULT),
-                new NodeState(VersionSupport.DEFAULT),
-                _ -> {});
+        Loader envelope =
+                SnapshotEnvelope.unwrap(
+                        machine,
+                        new SnapshotTrigger(SnapshotPolicy.DEFAULT),
+                        new NodeState(VersionSupport.DEFAULT),
+                        _ -> {});
+        return FragmentSnapshot.skip(envelope);
     }
 
     /**

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -126,6 +128,22 @@ final class FragmentAssemblerTest {
             assertThat(restored.held()).isEqualTo(assembler.held());
             assertThat(restored.add(4, fragment(ID, 2))).isEqualTo(COMMAND);
         }
+    }
+
+    @Test
+    void offlineToolsReadTheStateBehindTheFragments() {
+        assertThat(add(ID, 0, 1)).isNull();
+        Image envelope =
+                SnapshotEnvelope.wrap(
+                        new SnapshotTrigger(SnapshotPolicy.DEFAULT),
+                        new DeduplicationTable(),
+                        new NodeState(VersionSupport.DEFAULT),
+                        Image.of(Bytes.utf8("state")));
+        List<String> states = new ArrayList<>();
+        Loader restorer = Loader.ofMember(Loader.whole(state -> states.add(state.text())));
+        restorer.take(readAll(FragmentSnapshot.wrap(assembler, envelope)));
+        restorer.end();
+        assertThat(states).containsExactly("state");
     }
 
     @Test
