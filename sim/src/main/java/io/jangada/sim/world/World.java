@@ -106,6 +106,9 @@ public final class World<R> {
     private Witness witness = Witness.NONE;
     private @Nullable RollingUpgrade upgrade;
 
+    /** The members' limit on a command, or 0 for what fits into one log entry. */
+    private int commandBytesMax;
+
     /**
      * Creates a simulation that has not run yet.
      *
@@ -186,6 +189,15 @@ public final class World<R> {
     public World<R> withRollingUpgrade() {
         Choice choice = KeyedRandom.of(seed, "upgrade", 0);
         upgrade = new RollingUpgrade(this, choice, new ClusterVersionCheck(this, members));
+        return this;
+    }
+
+    /**
+     * Lets members propose commands of up to {@code bytes}. One that exceeds a log entry needs
+     * {@link #withRollingUpgrade}; see {@link Config#withCommandBytesMax}. Returns this object.
+     */
+    public World<R> withCommandBytesMax(int bytes) {
+        commandBytesMax = bytes;
         return this;
     }
 
@@ -311,7 +323,10 @@ public final class World<R> {
                 setup.proposalsMax(),
                 setup.narrow() ? 256 : shipped.proposalBytesMax(),
                 setup.narrow() ? 2 : shipped.readsMax(),
-                Math.min(shipped.commandBytesMax(), setup.limits().payloadBytesMax() - 1024),
+                commandBytesMax > 0
+                        ? commandBytesMax
+                        : Math.min(
+                                shipped.commandBytesMax(), setup.limits().payloadBytesMax() - 1024),
                 setup.narrow() ? 4 : shipped.framesMax(),
                 setup.narrow() ? 512 : shipped.frameBytesMax(),
                 setup.narrow() ? 256 : shipped.applyBytesMax(),
