@@ -10,6 +10,7 @@ import io.jangada.server.member.Logging;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.OutOfMemoryGuard;
 import io.jangada.server.member.ProcessTerminator;
+import io.jangada.server.systemd.SystemdNotifier;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -61,20 +62,28 @@ public final class ServerCommand implements Callable<Integer> {
             return 0;
         }
         output.capture();
+        SystemdNotifier systemd = SystemdNotifier.start(System.getenv("NOTIFY_SOCKET"));
         ServerConfig config = ConfigLoader.load(Flags.read(arguments, System.getenv()));
         output.configure(config.log());
         config.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         ProcessTerminator terminator = new ProcessTerminator();
         OutOfMemoryGuard.install(terminator);
         MemberServer member = MemberServer.start(config, terminator);
-        ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(member::close));
+        Runnable stop =
+                () -> {
+                    systemd.stopping();
+                    member.close();
+                };
+        ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(stop));
         if (Boolean.getBoolean(STOP_AT_END_OF_INPUT)) {
             Thread.ofPlatform()
                     .daemon()
                     .name("input")
                     .start(() -> closeAtEndOfInput(System.in, member));
         }
-        member.awaitReady();
+        if (member.awaitReady(systemd::waiting)) {
+            systemd.ready();
+        }
         member.awaitClosed();
         Logging.flush();
         return 0;

@@ -62,6 +62,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /**
  * Wires and runs one member. It starts the data directory first, then the Raft node with its peer
@@ -351,6 +352,11 @@ public final class MemberServer implements AutoCloseable {
      * URLs. Returns false if the member is closed first.
      */
     public boolean awaitReady() {
+        return awaitReady(_ -> {});
+    }
+
+    /** Like {@link #awaitReady()}, and passes each "not ready" log line to {@code progress}. */
+    public boolean awaitReady(Consumer<String> progress) {
         List<String> clientUrls = MemberUrl.texts(config.advertiseClientUrls());
         long lastLogNanos = System.nanoTime();
         while (!closing.get()) {
@@ -364,7 +370,9 @@ public final class MemberServer implements AutoCloseable {
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
-                LOG.log(Level.INFO, NotReadyMessage.of(replica.status(), replica.stats()));
+                String message = NotReadyMessage.of(replica.status(), replica.stats());
+                LOG.log(Level.INFO, message);
+                progress.accept(message);
             }
             LockSupport.parkNanos(READY_POLL_NANOS);
         }
