@@ -61,8 +61,14 @@ public final class Training {
 
     /** Exits with 0 if the whole run succeeded. */
     public static void main(String[] arguments) throws Exception {
-        Thread.ofPlatform().daemon().name("training-timeout").start(Training::haltAfterTimeout);
+        Thread timeout =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("training-timeout")
+                        .start(Training::haltAfterTimeout);
         run(Path.of(arguments[0]), TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[1])));
+        // The JVM writes the cache while it exits, which can take longer than the run.
+        timeout.interrupt();
         System.exit(0);
     }
 
@@ -75,10 +81,10 @@ public final class Training {
     private static void haltAfterTimeout() {
         try {
             TimeUnit.SECONDS.sleep(TIMEOUT_SECONDS);
-        } catch (InterruptedException stop) {
+            Runtime.getRuntime().halt(Main.EXIT_FAILURE);
+        } catch (InterruptedException finished) {
             Thread.currentThread().interrupt();
         }
-        Runtime.getRuntime().halt(Main.EXIT_FAILURE);
     }
 
     private void run(long nanos) throws StartupException, IOException, InterruptedException {
