@@ -335,5 +335,26 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- `./jangada dist` lists the libraries of the server and the client with this: mvn -Psbom cyclonedx:makeAggregateBom. -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <projectType>application</projectType>
+              <excludeArtifactId>examples,bench,sim,mutants,rules</excludeArtifactId>
+              <includeProvidedScope>false</includeProvidedScope>
+              <includeLicenseText>true</includeLicenseText>
+              <outputFormat>json</outputFormat>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -134,6 +134,20 @@ final class CheckScriptTest {
     }
 
     @Test
+    void distPartBuildsTheFormatsThatItHasToolsForAndReportsTheirTests() throws Exception {
+        sandbox.command("uname", "echo Linux x86_64");
+        sandbox.command("dpkg-deb", "");
+        ScriptSandbox.script(sandbox.write("dist/build", ""), "echo \"built $*.\"");
+        ScriptSandbox.script(sandbox.write("dist/test/run", ""), "echo \"tested $*.\"; exit 1");
+        assertFails(
+                sandbox.run("check", "--only", "dist"),
+                "SKIP umoci is not installed",
+                "built archive deb.",
+                "tested archive deb.",
+                "FAILED: dist");
+    }
+
+    @Test
     void reportsFailureOfEitherParallelMavenRun() throws Exception {
         for (String side : List.of("skip.cores", "skip.adapters")) {
             sandbox.command("mvn", "[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");

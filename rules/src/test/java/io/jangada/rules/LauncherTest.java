@@ -400,6 +400,110 @@ final class LauncherTest {
         assertThat(run("server").out().lines()).doesNotContain(cache);
     }
 
+    /** The cgroup is /a/b; a container may see its own limit at the root of the mount. */
+    @ParameterizedTest
+    @CsvSource({
+        "0::/a/b, a/b/memory.max, 1024, -Xmx512m",
+        "0::/a/b, a/memory.max, 8192, -Xmx5290m",
+        "0::/, memory.max, 512, -Xmx170m",
+        "0::/, memory.max, 384, -Xmx128m",
+        "4:memory:/a/b, memory/a/b/memory.limit_in_bytes, 2048, -Xmx1194m",
+        "'4:cpu,memory:/a/b', memory/memory.limit_in_bytes, 1024, -Xmx512m"
+    })
+    void sizesHeapFromMemoryLimit(String cgroup, String file, long limitMib, String heap)
+            throws Exception {
+        joinCgroup(cgroup);
+        sandbox.write("system/sys/fs/cgroup/a/b/memory.max", (12L << 30) + "\n");
+        sandbox.write("system/sys/fs/cgroup/" + file, (limitMib << 20) + "\n");
+        assertThat(heapFlags(run("server"))).containsExactly(heap);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max", "9223372036854771712", "34359738368", ""})
+    void leavesHeapToJvmWithoutLimitBelowHostMemory(String limit) throws Exception {
+        joinCgroup("0::/");
+        sandbox.write("system/sys/fs/cgroup/memory.max", limit + "\n");
+        assertThat(heapFlags(run("server"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS, -Xmx700m",
+        "JDK_JAVA_OPTIONS, -XX:MaxHeapSize=700m",
+        "JANGADA_JAVA_OPTS, -XX:MaxRAMPercentage=70",
+        "JANGADA_JAVA_OPTS, -Xms700m"
+    })
+    void userHeapOptionOverridesMemoryLimit(String variable, String option) throws Exception {
+        joinCgroup("0::/");
+        sandbox.write("system/sys/fs/cgroup/memory.max", (1L << 30) + "\n");
+        sandbox.environment().put(variable, option);
+        assertThat(heapFlags(run("server"))).isEmpty();
+    }
+
+    /** Puts the launcher into a cgroup, on a host with 16 GiB. */
+    private void joinCgroup(String line) throws IOException {
+        sandbox.jdk("jvm/jdk", "25");
+        maven(building("server"));
+        sandbox.write("system/proc/meminfo", "MemTotal:       16777216 kB\nMemFree: 1 kB\n");
+        sandbox.write("system/proc/self/cgroup", "5:pids:/other\n" + line + "\n");
+        sandbox.environment().put("JANGADA_SYSTEM_ROOT", sandbox.tree() + "/system");
+    }
+
+    private static List<String> heapFlags(Run run) {
+        assertThat(run.out()).contains("io.jangada.server.Main");
+        return run.out().lines().filter(flag -> flag.startsWith("-Xmx")).toList();
+    }
+
+    @Test
+    void packageUsesItsRuntimeJarsAndCaches() throws Exception {
+        Path home = installPackage();
+        sandbox.environment().put("JANGADA_JAVA_HOME", "/nonexistent");
+        assertThat(runPackaged("server").out().lines())
+                .contains(home + "/lib/z.jar:" + home + "/lib/a.jar")
+                .contains("-XX:AOTCache=" + home + "/lib/server.aot", "-XX:+UseG1GC")
+                .noneMatch(flag -> flag.startsWith("-Djangada.root"));
+        assertThat(runPackaged("get", "k").out().lines())
+                .contains(home + "/lib/a.jar", "-XX:SharedArchiveFile=" + home + "/lib/client.jsa");
+        assertThat(runPackaged("java-home").out()).isEqualTo(home + "/runtime\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bench", "example", "sim", "explore", "scoreboard", "dist"})
+    void packageNeitherListsNorRunsDevelopmentCommand(String command) throws Exception {
+        installPackage();
+        assertFails(runPackaged(command), '"' + command + "\" is a development command");
+        assertThat(run("help").out()).contains("\n  " + command + " ");
+        assertThat(runPackaged("help").out())
+                .contains("\n  demo ", "\n  server ", "JANGADA_JAVA_OPTS")
+                .doesNotContain("\n  " + command + " ", "JANGADA_JAVA_HOME");
+    }
+
+    @Test
+    void reportsIncompletePackageInOneLine() throws Exception {
+        Path java = installPackage().resolve("runtime/bin/java");
+        Files.delete(java);
+        assertFails(runPackaged("version"), "cannot run " + java);
+    }
+
+    /** Lays out a package inside the clone, whose sources must not cause a build. */
+    private Path installPackage() throws IOException {
+        Path home = sandbox.tree().resolve("a package");
+        sandbox.jdk(home + "/runtime", "25");
+        sandbox.write("a package/lib/server.classpath", "z.jar\na.jar\n");
+        sandbox.write("a package/lib/client.classpath", "a.jar\n");
+        sandbox.write("a package/lib/server.aot", "");
+        sandbox.write("a package/lib/client.jsa", "");
+        Path launcher = Files.createDirectory(home.resolve("bin")).resolve("jangada");
+        Files.copy(sandbox.tree().resolve("jangada"), launcher);
+        Files.createSymbolicLink(sandbox.bin().resolve("jangada"), launcher);
+        return home;
+    }
+
+    private Run runPackaged(String... arguments) throws Exception {
+        return ScriptSandbox.awaitResult(
+                sandbox.start(sandbox.bin().resolve("jangada"), folder, arguments));
+    }
+
     @Test
     void printsHelpWithoutArguments() throws Exception {
         Run run = run();

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true)
 @SuppressWarnings("SystemOut")
 public final class DemoCommand implements Callable<Integer> {
-    /** The system property with the root of the repository. The launcher sets it. */
+    /** The system property with the root of the repository. The launcher sets it in a clone. */
     static final String ROOT_PROPERTY = "jangada.root";
 
     private static final List<Integer> DEFAULT_PORTS = List.of(2379, 22379, 32379);
@@ -187,10 +187,12 @@ public final class DemoCommand implements Callable<Integer> {
                 plans.stream()
                         .map(plan -> "127.0.0.1:" + plan.port())
                         .collect(Collectors.joining(","));
+        String launcher = System.getProperty(ROOT_PROPERTY) == null ? "jangada" : "./jangada";
+        String command = "  " + launcher + " --endpoints " + all;
         System.out.println("try these commands:");
-        System.out.println("  ./jangada --endpoints " + all + " put greeting hello");
-        System.out.println("  ./jangada --endpoints " + all + " get greeting");
-        System.out.println("  ./jangada --endpoints " + all + " -w table endpoint status");
+        System.out.println(command + " put greeting hello");
+        System.out.println(command + " get greeting");
+        System.out.println(command + " -w table endpoint status");
         System.out.println(
                 "data and logs are in " + plans.getFirst().home() + "; press Ctrl-C to stop");
         System.out.flush();

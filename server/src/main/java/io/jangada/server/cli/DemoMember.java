@@ -24,7 +24,9 @@ import java.util.concurrent.TimeUnit;
 final class DemoMember {
     private static final int HTTP_TIMEOUT_MILLIS = 1000;
     private static final long STOP_TIMEOUT_SECONDS = 15;
-    private static final String AOT_CACHE = "server/target/server.aot";
+
+    /** The system property with the path of the AOT cache. The launcher sets it. */
+    private static final String AOT_CACHE_PROPERTY = "jangada.aotCache";
 
     /** Given by name, because that class depends on the commands. */
     private static final String MAIN_CLASS = "io.jangada.server.Main";
@@ -92,6 +94,7 @@ final class DemoMember {
             command.add("--enable-native-access=ALL-UNNAMED");
             command.add("--sun-misc-unsafe-memory-access=allow");
             command.add("-XX:+UseCompactObjectHeaders");
+            command.add("-Djava.library.path=" + System.getProperty("java.library.path"));
             command.addAll(aotCacheOptions());
             command.add("-D" + ServerCommand.STOP_AT_END_OF_INPUT + "=true");
             command.addAll(extraJvmOptions());
@@ -108,9 +111,8 @@ final class DemoMember {
 
         /** The JVM options for the AOT cache that the launcher's build created, if it exists. */
         private static List<String> aotCacheOptions() {
-            Path file =
-                    Path.of(System.getProperty(DemoCommand.ROOT_PROPERTY, "")).resolve(AOT_CACHE);
-            return Files.exists(file)
+            String file = System.getProperty(AOT_CACHE_PROPERTY);
+            return file != null && Files.exists(Path.of(file))
                     ? List.of("-XX:AOTCache=" + file, "-Xlog:aot*=off", "-Xlog:cds*=off")
                     : List.of();
         }
