@@ -48,8 +48,8 @@ public final class Training {
     private static final int SNAPSHOT_ENTRIES = 100;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
-    /** A run that takes longer is stuck. */
-    private static final long TIMEOUT_SECONDS = 60;
+    /** A run that takes longer is stuck. On a busy machine, a good one can take minutes. */
+    private static final long TIMEOUT_SECONDS = 300;
 
     private final Path directory;
     private final List<String> cluster = new ArrayList<>();
