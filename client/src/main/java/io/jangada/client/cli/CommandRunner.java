@@ -198,7 +198,20 @@ public final class CommandRunner {
                 && !flags.arguments().equals(List.of("zsh"))) {
             throw new CommandException("completion expects one argument, bash or zsh");
         }
-        console.out(ByteText.of(AutoComplete.bash("jangada", CommandSpecs.all())));
+        CommandLine commands = CommandSpecs.all();
+        // The launcher passes these to the server module, so only their names are known here.
+        addNames(commands, "server", "demo", "verify", "repair", "certificates", "replay", "help");
+        addNames(
+                Objects.requireNonNull(commands.getSubcommands().get("snapshot")),
+                "status",
+                "restore");
+        console.out(ByteText.of(AutoComplete.bash("jangada", commands)));
+    }
+
+    private static void addNames(CommandLine parent, String... names) {
+        for (String name : names) {
+            parent.addSubcommand(name, CommandLine.Model.CommandSpec.create());
+        }
     }
 
     private int run(

@@ -538,6 +538,7 @@ final class CommandRunnerTest {
     void completionScriptLoadsInBash() throws Exception {
         String script = run(Map.of(), "completion", "bash").out();
         assertThat(script).contains("grant-permission", "--print-value-only");
+        assertThat(script).contains(" server demo ", "save status restore");
         Process shell = new ProcessBuilder("bash").redirectErrorStream(true).start();
         try (OutputStream in = shell.getOutputStream()) {
             in.write((script + "\ncomplete -p jangada\n").getBytes(ISO_8859_1));
