@@ -27,6 +27,8 @@ public final class EtcdFileBuilder {
         for (String name : List.of("key", "meta", "lease", "auth", "authUsers", "authRoles")) {
             bucket(name);
         }
+        // A file without it counts as a backup of Jangada.
+        record("meta", EtcdSchema.CONSISTENT_INDEX, new byte[Long.BYTES]);
     }
 
     private SortedMap<byte[], byte[]> bucket(String name) {
