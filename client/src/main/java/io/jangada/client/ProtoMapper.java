@@ -37,6 +37,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchProgressRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.internal.StatusVersions;
 import io.jangada.api.mvccpb.Event;
 
 import java.util.List;
@@ -299,11 +300,12 @@ final class ProtoMapper {
     }
 
     static VersionedStatus versionedStatus(StatusResponse response) {
+        StatusVersions versions = StatusVersions.of(response);
         return new VersionedStatus(
                 fromProto(response),
-                response.getJangadaVersion(),
-                response.getJangadaClusterVersion(),
-                response.getJangadaMaxClusterVersion());
+                versions.release(),
+                versions.clusterVersion(),
+                versions.maxClusterVersion());
     }
 
     static Members fromProto(MemberListResponse response) {

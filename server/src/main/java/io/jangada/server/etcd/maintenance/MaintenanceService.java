@@ -24,6 +24,7 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.api.internal.StatusVersions;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.auth.Caller;
@@ -94,9 +95,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         .setRaftTerm(status.currentTerm())
                         .setRaftAppliedIndex(status.lastApplied())
                         .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
-                        .setJangadaVersion(Version.JANGADA)
-                        .setJangadaClusterVersion(replica.clusterVersion())
-                        .setJangadaMaxClusterVersion(replica.maxClusterVersion());
+                        .setUnknownFields(
+                                new StatusVersions(
+                                                Version.JANGADA,
+                                                replica.clusterVersion(),
+                                                replica.maxClusterVersion())
+                                        .toFields());
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
         } else if (!replica.hasCaughtUp()) {
