@@ -214,12 +214,28 @@ class ClusterVersionTest {
     }
 
     @Test
+    void restartedMemberKnowsLastRemovalWithoutLeader() {
+        start(NEW, NEW, NEW);
+        awaitRaise();
+        ServerId removed = cluster.follower().id;
+        VirtualMember leader = caughtUpLeader();
+        change(leader, cluster.members().without(removed));
+        cluster.run(SECOND);
+        cluster.partitioned.add(leader.id);
+        VirtualMember alone = restart(number(leader), NEW);
+        cluster.run(SECOND);
+        assertThat(alone.member.isRemoved(removed)).isTrue();
+    }
+
+    /** The member applies nothing, so it takes no snapshot. */
+    @Test
     void restartedMemberKnowsRemovalInItsLogWithoutLeader() {
         start(NEW, NEW, NEW);
         awaitRaise();
         ServerId removed = cluster.follower().id;
         Members two = cluster.members().without(removed);
         VirtualMember leader = caughtUpLeader();
+        leader.applying = false;
         change(leader, two);
         change(leader, two.withLearner(new ServerId(4)));
         cluster.partitioned.add(leader.id);

@@ -414,7 +414,10 @@ public final class Applier<R> implements Part {
             case CONFIGURATION -> {
                 Members configuration = Payload.members(payload.bytes());
                 deduplication.onConfiguration(configuration);
-                state.onConfiguration(configuration);
+                if (state.onConfiguration(configuration) && configuration.all().contains(self)) {
+                    // After a restart, only a snapshot proves that the removal was committed.
+                    requestSnapshot();
+                }
             }
             case COMMAND -> {
                 if (NodeCommand.isNodeCommand(payload)) {

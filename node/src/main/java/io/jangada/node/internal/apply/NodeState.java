@@ -92,11 +92,14 @@ public final class NodeState {
         clusterVersion = command.clusterVersion();
     }
 
-    /** Applies a committed configuration. */
-    void onConfiguration(Members configuration) {
-        if (clusterVersion > ClusterVersion.INITIAL) {
-            removedMembers = removedMembers.after(configuration.all());
+    /** Applies a committed configuration, and returns whether it recorded a removal. */
+    boolean onConfiguration(Members configuration) {
+        if (clusterVersion == ClusterVersion.INITIAL) {
+            return false;
         }
+        boolean removes = !configuration.all().containsAll(removedMembers.members());
+        removedMembers = removedMembers.after(configuration.all());
+        return removes;
     }
 
     void requireSupported(int version) {
