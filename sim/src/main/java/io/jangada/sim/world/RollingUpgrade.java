@@ -61,7 +61,7 @@ final class RollingUpgrade {
         long at = interval;
         for (Step step : steps) {
             world.eventQueue().at(at, () -> execute(step));
-            at += step.overlapsNext() ? choice.between(1, 2 * electionTimeout()) : interval;
+            at += step.overlapsNext() ? choice.between(1, 6 * electionTimeout()) : interval;
         }
         SimHost<?> late = world.hosts().get(choice.below(installed.length));
         world.eventQueue().at((long) (TOO_LATE_SHARE * length), () -> goBackTooLate(late));
@@ -81,7 +81,7 @@ final class RollingUpgrade {
                 }
             }
             if (last && !upgraded.isEmpty() && choice.happens(0.5)) {
-                steps.add(new Step(upgraded.getFirst(), Release.OLD, 8 * electionTimeout(), true));
+                steps.add(new Step(upgraded.getFirst(), Release.OLD, 10 * electionTimeout(), true));
                 steps.add(restart(host, Release.NEW));
                 steps.add(restart(upgraded.getFirst(), Release.NEW));
             } else {

@@ -75,6 +75,16 @@ final class FaultScenarioRowsTest {
     }
 
     @Test
+    void upgradesDuringMessageStorm() {
+        ScoreboardRow row = new RollingUpgradeRow(2);
+        RowTally tally = tally(row);
+        assertThat(tally.of("cluster version raised")).isEqualTo(2);
+        assertThat(tally.of("member went back to the old release")).isPositive();
+        assertThat(tally.of("old release stopped at the raised version")).isPositive();
+        assertThat(row.passed(tally)).as("too few runs to pass").isFalse();
+    }
+
+    @Test
     void replacesLeaderCutOffInOneDirection() {
         RowTally tally = tally(new OneWayPartitionRow(1));
         assertThat(tally.of("leaders cut off one way")).isEqualTo(4);
