@@ -3,6 +3,8 @@ package io.jangada.server;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
@@ -61,12 +63,21 @@ final class RealEtcd implements AutoCloseable {
                         .start();
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-        // etcd serves no call before it has a leader, and serves this one without a user.
-        var _ =
-                MaintenanceGrpc.newBlockingStub(channel)
-                        .withWaitForReady()
-                        .withDeadlineAfter(Duration.ofMinutes(2))
-                        .alarm(AlarmRequest.getDefaultInstance());
+        try {
+            // etcd answers no call before it has a leader.
+            var _ =
+                    MaintenanceGrpc.newBlockingStub(channel)
+                            .withWaitForReady()
+                            .withDeadlineAfter(Duration.ofMinutes(2))
+                            .alarm(AlarmRequest.getDefaultInstance());
+        } catch (StatusRuntimeException failed) {
+            // With authentication enabled, later releases answer that the call needs a user.
+            if (failed.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
+                channel.shutdownNow();
+                process.destroyForcibly();
+                throw failed;
+            }
+        }
         return new RealEtcd(process, channel, port);
     }
 
