@@ -11,6 +11,7 @@ final class Await {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SPARING_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private Await() {}
 
@@ -22,6 +23,19 @@ final class Await {
         if (!within(limit, condition)) {
             throw new AssertionError("not within " + limit.toMillis() + " ms: " + description);
         }
+    }
+
+    /** Polls less often, for a condition that starts a process or burdens the one that it asks. */
+    static void sparingly(String description, BooleanSupplier condition) {
+        until(
+                description,
+                () -> {
+                    boolean holds = condition.getAsBoolean();
+                    if (!holds) {
+                        LockSupport.parkNanos(SPARING_POLL_NANOS);
+                    }
+                    return holds;
+                });
     }
 
     /** Returns whether {@code condition} became true within {@code limit}. */

@@ -1,0 +1,105 @@
+# docs/containers.md describes the chart. values.schema.json rejects unknown keys and invalid values.
+
+image:
+  # Required: the repository to which you pushed the image, such as registry.example.com/jangada. It is in no public registry.
+  repository: ""
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets for the registry.
+  pullSecrets: []
+
+# Number of members: 1, 3, 5 or 7. It cannot be changed after the installation.
+replicas: 3
+
+# DNS domain of the Kubernetes cluster. It cannot be changed after the installation.
+clusterDomain: cluster.local
+
+# What a member with an empty volume does: "new" founds the cluster, and "existing" joins it after "member add".
+# Changing it restarts no pod.
+initialClusterState: new
+
+# Holds the cluster version at this number (--max-cluster-version), so that an upgrade can be rolled back.
+# With null, the version rises once all members run the new release.
+maxClusterVersion: null
+
+# History to keep (--auto-compaction-retention). Use "0" if a client compacts, as the Kubernetes API server does.
+autoCompactionRetention: 1h
+
+# Further server flags, such as --log-format=json.
+extraArgs: []
+
+# Further JVM options for the members, separated by spaces.
+javaOptions: ""
+
+# The memory limit is required: a member sizes its heap, and with it its quota, from the limit. Kubernetes requests the same amount.
+# A CPU limit is not advised, because a throttled leader misses its heartbeats.
+resources:
+  requests:
+    cpu: 500m
+  limits:
+    memory: 2Gi
+
+# Each member's volume. Kubernetes refuses to change these after the installation.
+persistence:
+  size: 8Gi
+  # The default is the cluster's default class.
+  storageClass: ""
+
+tls:
+  # Secret with ca.crt, tls.crt and tls.key of the members. Setting it makes clients and peers use TLS with certificates.
+  # TLS cannot be turned on or off after the installation.
+  secretName: ""
+  # Secret with ca.crt, tls.crt and tls.key of the client "root". Backups need it, and "kubectl exec POD -- jangada" uses it.
+  clientSecretName: ""
+
+antiAffinity:
+  # With "required", no two members share a value of the topology key. Use "preferred" if there are fewer nodes than members.
+  mode: required
+  topologyKey: kubernetes.io/hostname
+
+# For all pods. Set runAsUser, runAsGroup and fsGroup to null where the platform assigns them.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  # Otherwise every mount would open the data directory to the group.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# For all pods.
+nodeSelector: {}
+tolerations: []
+
+# For the members' pods.
+podAnnotations: {}
+priorityClassName: ""
+
+backup:
+  enabled: false
+  # A cron schedule, in UTC.
+  schedule: "0 * * * *"
+  # Number of backups to keep. Older ones are deleted only after a new one has been verified.
+  keep: 24
+  # A backup that takes longer fails, so that it does not block the following ones.
+  timeoutSeconds: 1800
+  # Name of a PersistentVolumeClaim of your own. Without it the chart creates one, which "helm uninstall" keeps.
+  existingClaim: ""
+  # Room for keep + 1 backups.
+  size: 20Gi
+  storageClass: ""
+  # Secret with the keys username and password, of a user with the role root. For a cluster with authentication and without TLS.
+  passwordSecretName: ""
+  # Runs an idle pod that mounts the backups, so that "kubectl exec" can copy one out.
+  reader: false
+  resources:
+    requests:
+      cpu: 100m
+    limits:
+      memory: 1Gi
+
+restore:
+  # Makes each member with an empty volume wait until a backup has been restored into it.
+  enabled: false

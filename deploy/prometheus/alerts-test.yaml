@@ -1,0 +1,303 @@
+# Each alert is silent at the first time and fires at the second. A second member stays just short of the condition, where there is one.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="jangada", instance="a"}
+        values: 1x5 stale
+      - series: up{job="other", instance="c"}
+        values: 1x30
+    alert_rule_test:
+      - {alertname: JangadaNotScraped, eval_time: 14m, exp_alerts: []}
+      - alertname: JangadaNotScraped
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Prometheus has no target whose job name contains "jangada".
+              runbook: docs/operations.md#monitoring
+
+  - interval: 1m
+    input_series:
+      - series: up{job="jangada", instance="a"}
+        values: 1 0x20
+      - series: up{job="jangada", instance="b"}
+        values: 1 0 0 0 1x20
+      - series: up{job="other", instance="c"}
+        values: 0x20
+    alert_rule_test:
+      - {alertname: JangadaMemberDown, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaMemberDown
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a does not respond.
+              runbook: docs/operations.md#replace-a-member
+
+  - interval: 1m
+    input_series:
+      - series: up{job="jangada", instance="a"}
+        values: 0x20
+      - series: up{job="jangada", instance="b"}
+        values: 1x5 0x15
+    alert_rule_test:
+      - {alertname: JangadaClusterDown, eval_time: 6m, exp_alerts: []}
+      - alertname: JangadaClusterDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada}
+            exp_annotations:
+              summary: No member of jangada responds.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: etcd_server_has_leader{job="jangada", instance="a"}
+        values: 0x20
+      - series: etcd_server_has_leader{job="jangada", instance="b"}
+        values: 1x5 0x15
+    alert_rule_test:
+      - {alertname: JangadaNoLeader, eval_time: 6m, exp_alerts: []}
+      - alertname: JangadaNoLeader
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada}
+            exp_annotations:
+              summary: jangada has no leader, so writes and linearizable reads fail.
+              runbook: docs/operations.md#recover-from-a-lost-quorum
+
+  - interval: 1m
+    input_series:
+      - series: etcd_server_has_leader{job="jangada", instance="a"}
+        values: 0x20
+      - series: etcd_server_has_leader{job="jangada", instance="b"}
+        values: 0x5 1x15
+    alert_rule_test:
+      - {alertname: JangadaMemberWithoutLeader, eval_time: 8m, exp_alerts: []}
+      - alertname: JangadaMemberWithoutLeader
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a knows no leader, although other members do.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: etcd_network_active_peers{job="jangada", instance="a", Local="a1", Remote="c3"}
+        values: 1 0x20
+      - series: etcd_network_active_peers{job="jangada", instance="b", Local="b2", Remote="c3"}
+        values: 1x20
+      - series: etcd_network_active_peers{job="jangada", instance="a", Local="a1", Remote="b2"}
+        values: 1x20
+    alert_rule_test:
+      - {alertname: JangadaPeerUnreachable, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaPeerUnreachable
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, Remote: c3}
+            exp_annotations:
+              summary: A member of jangada has no connection to member c3.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: process_start_time_seconds{job="jangada", instance="a"}
+        values: 0+60x10
+      - series: process_start_time_seconds{job="jangada", instance="b"}
+        values: 0 60x10
+    alert_rule_test:
+      - {alertname: JangadaMemberRestarting, eval_time: 3m, exp_alerts: []}
+      - alertname: JangadaMemberRestarting
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a has restarted more than three times in 30 minutes.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: etcd_server_leader_changes_seen_total{job="jangada", instance="a"}
+        values: 1x20 2+1x10
+      - series: etcd_server_leader_changes_seen_total{job="jangada", instance="b"}
+        values: 1x30
+    alert_rule_test:
+      - {alertname: JangadaFrequentElections, eval_time: 23m, exp_alerts: []}
+      - alertname: JangadaFrequentElections
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The leader of jangada has changed more than four times in 15 minutes.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: jangada_build_info{job="jangada", instance="a", version="0.5.0"}
+        values: 1x500
+      - series: jangada_build_info{job="jangada", instance="b", version="0.5.0"}
+        values: 1x59 stale
+      - series: jangada_build_info{job="jangada", instance="b", version="0.6.0"}
+        values: _x60 1x440
+    alert_rule_test:
+      - {alertname: JangadaMixedVersions, eval_time: 6h59m, exp_alerts: []}
+      - alertname: JangadaMixedVersions
+        eval_time: 7h1m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The members of jangada have run different versions for six hours.
+              runbook: docs/operations.md#restart-a-member
+
+  - interval: 1m
+    input_series:
+      - series: etcd_mvcc_db_total_size_in_bytes{job="jangada", instance="a"}
+        values: 81x20
+      - series: etcd_mvcc_db_total_size_in_bytes{job="jangada", instance="b"}
+        values: 79x20
+      - series: etcd_server_quota_backend_bytes{job="jangada", instance="a"}
+        values: 100x20
+      - series: etcd_server_quota_backend_bytes{job="jangada", instance="b"}
+        values: 100x20
+    alert_rule_test:
+      - {alertname: JangadaStoreNearQuota, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaStoreNearQuota
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: The store of member a takes 81% of its quota.
+              runbook: docs/operations.md#the-store-has-reached-its-quota
+
+  - interval: 1m
+    input_series:
+      - series: etcd_mvcc_db_total_size_in_bytes{job="jangada", instance="a"}
+        values: 96x20
+      - series: etcd_mvcc_db_total_size_in_bytes{job="jangada", instance="b"}
+        values: 94x20
+      - series: etcd_server_quota_backend_bytes{job="jangada", instance="a"}
+        values: 100x20
+      - series: etcd_server_quota_backend_bytes{job="jangada", instance="b"}
+        values: 100x20
+    alert_rule_test:
+      - {alertname: JangadaStoreFull, eval_time: 0m, exp_alerts: []}
+      - alertname: JangadaStoreFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada, instance: a}
+            exp_annotations:
+              summary: 'Member a rejects writes or is about to: its store takes 96% of the quota.'
+              runbook: docs/operations.md#the-store-has-reached-its-quota
+
+  - interval: 1m
+    input_series:
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="a", le="0.064"}
+        values: 0+970x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="a", le="0.128"}
+        values: 0+970x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="a", le="0.256"}
+        values: 0+1000x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="a", le="+Inf"}
+        values: 0+1000x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="0.064"}
+        values: 0+995x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="0.128"}
+        values: 0+995x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="0.256"}
+        values: 0+1000x30
+      - series: etcd_disk_wal_fsync_duration_seconds_bucket{job="jangada", instance="b", le="+Inf"}
+        values: 0+1000x30
+    alert_rule_test:
+      - {alertname: JangadaSlowDisk, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaSlowDisk
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: More than 1% of the fsyncs of member a take over 100 ms.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: jangada_calls_refused_total{job="jangada", instance="a"}
+        values: 0+10x30
+      - series: jangada_calls_refused_total{job="jangada", instance="b"}
+        values: 0 500x30
+    alert_rule_test:
+      - {alertname: JangadaOverloaded, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaOverloaded
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a keeps rejecting calls because it is overloaded.
+              runbook: docs/operations.md#overload
+
+  - interval: 1m
+    input_series:
+      - series: etcd_server_proposals_failed_total{job="jangada", instance="a"}
+        values: 0+10x30
+      - series: etcd_server_proposals_failed_total{job="jangada", instance="b"}
+        values: 0 500x30
+    alert_rule_test:
+      - {alertname: JangadaWritesFailing, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaWritesFailing
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Writes through member a keep being rejected or timing out.
+              runbook: docs/operations.md#space-and-load
+
+  - interval: 1m
+    input_series:
+      - series: jvm_gc_collection_seconds_sum{job="jangada", instance="a", gc="young"}
+        values: 0+4x30
+      - series: jvm_gc_collection_seconds_sum{job="jangada", instance="a", gc="old"}
+        values: 0+3x30
+      - series: jvm_gc_collection_seconds_sum{job="jangada", instance="b", gc="young"}
+        values: 0+5x30
+    alert_rule_test:
+      - {alertname: JangadaLongGarbageCollections, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaLongGarbageCollections
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a spends more than 10% of its time in garbage collection.
+              runbook: docs/operations.md#failure-modes
+
+  - interval: 1m
+    input_series:
+      - series: jangada_snapshots_damaged_total{job="jangada", instance="a"}
+        values: 0x5 1x30
+      - series: jangada_snapshots_damaged_total{job="jangada", instance="b"}
+        values: 1x30
+    alert_rule_test:
+      - {alertname: JangadaSnapshotCorrupt, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaSnapshotCorrupt
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a has found a corrupt snapshot on its disk.
+              runbook: docs/operations.md#verify-a-data-directory
+
+  - interval: 1m
+    input_series:
+      - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="a", use="server", subject="CN=a", serial="1"}
+        values: 1210200x30
+      - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="b", use="server", subject="CN=b", serial="2"}
+        values: 31536000x30
+    alert_rule_test:
+      - {alertname: JangadaCertificateExpiring, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaCertificateExpiring
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a, use: server, subject: CN=a}
+            exp_annotations:
+              summary: The server certificate CN=a of member a expires within two weeks.
+              runbook: docs/operations.md#alerts
