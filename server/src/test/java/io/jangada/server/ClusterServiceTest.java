@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Membership changes in a single-member cluster whose added members never start. */
@@ -82,6 +83,17 @@ final class ClusterServiceTest {
                 "etcdserver: can only promote a learner member which is in sync with leader");
         remove(id);
         assertThat(list()).hasSize(1);
+    }
+
+    /** The cluster refuses removed IDs, so each add needs a new one, even within one second. */
+    @Test
+    void addsPeerUrlAgainRightAfterItsRemoval() {
+        List<Long> ids = new ArrayList<>();
+        for (int round = 0; round < 5; round++) {
+            ids.add(add(true, UNUSED_URL).getMember().getID());
+            remove(ids.getLast());
+        }
+        assertThat(ids).doesNotHaveDuplicates();
     }
 
     /** In etcd, a second member that never starts costs the quorum; here it does not. */

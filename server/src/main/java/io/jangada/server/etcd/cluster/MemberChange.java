@@ -21,9 +21,12 @@ sealed interface MemberChange {
      * so that adding it never costs the quorum. A learner is not promoted automatically.
      */
     record Add(ServerId id, List<String> peerUrls, boolean learner) implements MemberChange {
-        /** Derives the member ID from {@code peerUrls} and the time, as etcd does. */
+        /**
+         * Derives the member ID from {@code peerUrls} and the time. Whole seconds, which etcd uses,
+         * would give a member that is removed and at once added again its removed ID.
+         */
         static Add create(Instant time, List<String> peerUrls, boolean learner) {
-            String seed = String.join("", peerUrls) + time.getEpochSecond();
+            String seed = String.join("", peerUrls) + time;
             ServerId id = new ServerId(EtcdIds.of(seed.getBytes(StandardCharsets.UTF_8)));
             return new Add(id, peerUrls, learner);
         }

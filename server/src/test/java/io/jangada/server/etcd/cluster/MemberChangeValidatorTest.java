@@ -226,6 +226,7 @@ final class MemberChangeValidatorTest {
         ServerId id = MemberChange.Add.create(now, urls, false).id();
         assertThat(MemberChange.Add.create(now, urls, true).id()).isEqualTo(id);
         assertThat(MemberChange.Add.create(now.plusSeconds(1), urls, false).id()).isNotEqualTo(id);
+        assertThat(MemberChange.Add.create(now.plusMillis(1), urls, false).id()).isNotEqualTo(id);
         assertThat(MemberChange.Add.create(now, List.of("http://127.0.0.1:2"), false).id())
                 .isNotEqualTo(id);
     }
