@@ -13,6 +13,7 @@ module io.jangada.api {
     exports io.jangada.api.health;
     exports io.jangada.api.internal to
             io.jangada.client;
+    exports io.jangada.api.jangadapb;
     exports io.jangada.api.mvccpb;
     exports io.jangada.api.v3electionpb;
     exports io.jangada.api.v3lockpb;

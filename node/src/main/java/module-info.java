@@ -4,5 +4,6 @@ module io.jangada.node {
     requires static org.jspecify;
 
     exports io.jangada.node;
+    exports io.jangada.node.boot;
     exports io.jangada.node.storage;
 }

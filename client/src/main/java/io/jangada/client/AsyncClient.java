@@ -13,6 +13,7 @@ import io.jangada.api.etcdserverpb.MemberRemoveRequest;
 import io.jangada.api.etcdserverpb.MemberUpdateRequest;
 import io.jangada.api.etcdserverpb.MoveLeaderRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.api.jangadapb.MemberReadmitRequest;
 import io.jangada.client.retry.Retry;
 
 import java.time.Duration;
@@ -198,6 +199,16 @@ public final class AsyncClient {
     public CompletableFuture<Members> promoteMember(long id) {
         MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
         return call(UnaryRpc.MEMBER_PROMOTE, request, ProtoMapper::fromProto);
+    }
+
+    /**
+     * Re-admits a member whose data directory the cluster refuses because it was wiped, rolled back
+     * or cloned. The member votes again once it has caught up. The member that receives the call
+     * must have refused that directory. etcd does not have this call.
+     */
+    public CompletableFuture<Members> readmitMember(long id) {
+        MemberReadmitRequest request = MemberReadmitRequest.newBuilder().setID(id).build();
+        return call(UnaryRpc.MEMBER_READMIT, request, ProtoMapper::fromProto);
     }
 
     /**

@@ -296,6 +296,11 @@ public final class Client implements AutoCloseable {
         return await(async.promoteMember(id));
     }
 
+    /** Re-admits a member with a refused data directory; see {@link AsyncClient#readmitMember}. */
+    public Members readmitMember(long id) {
+        return await(async.readmitMember(id));
+    }
+
     /** Transfers leadership to the given member; see {@link AsyncClient#moveLeader}. */
     public void moveLeader(long targetId) {
         long _ = await(async.moveLeader(targetId));

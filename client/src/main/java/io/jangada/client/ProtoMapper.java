@@ -38,6 +38,7 @@ import io.jangada.api.etcdserverpb.WatchProgressRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.internal.StatusVersions;
+import io.jangada.api.jangadapb.MemberReadmitResponse;
 import io.jangada.api.mvccpb.Event;
 
 import java.util.List;
@@ -327,6 +328,10 @@ final class ProtoMapper {
     }
 
     static Members fromProto(MemberPromoteResponse response) {
+        return members(response.getHeader(), response.getMembersList());
+    }
+
+    static Members fromProto(MemberReadmitResponse response) {
         return members(response.getHeader(), response.getMembersList());
     }
 

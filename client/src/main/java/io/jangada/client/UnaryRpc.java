@@ -84,6 +84,9 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.MemberReadmitRequest;
+import io.jangada.api.jangadapb.MemberReadmitResponse;
 import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.CampaignResponse;
 import io.jangada.api.v3electionpb.ElectionGrpc;
@@ -154,6 +157,8 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, boolean idempotent) {
             new UnaryRpc<>(ClusterGrpc.getMemberUpdateMethod(), false);
     static final UnaryRpc<MemberPromoteRequest, MemberPromoteResponse> MEMBER_PROMOTE =
             new UnaryRpc<>(ClusterGrpc.getMemberPromoteMethod(), false);
+    static final UnaryRpc<MemberReadmitRequest, MemberReadmitResponse> MEMBER_READMIT =
+            new UnaryRpc<>(AdminGrpc.getMemberReadmitMethod(), false);
 
     static final UnaryRpc<AuthEnableRequest, AuthEnableResponse> AUTH_ENABLE =
             new UnaryRpc<>(AuthGrpc.getAuthEnableMethod(), false);

@@ -293,7 +293,7 @@ public final class Member<R> {
 
     /** See {@link Node#hasCaughtUp}. */
     public boolean hasCaughtUp() {
-        return startupGate.isOpen();
+        return startupGate.isOpen() && !driver.isRefused();
     }
 
     /** See {@link Node#confirmLeadership}. */

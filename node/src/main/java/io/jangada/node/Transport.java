@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -77,6 +78,14 @@ public interface Transport extends AutoCloseable {
      */
     default long electionTimeoutMillis(ServerId peer) {
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the guard whose claims this transport exchanges in its handshake, or null if it has
+     * none. The member calls it once, before {@link #start}, and enforces the guard's decisions.
+     */
+    default @Nullable BootGuard bootGuard() {
+        return null;
     }
 
     /** Stops sending and delivering frames, and releases the ports. */

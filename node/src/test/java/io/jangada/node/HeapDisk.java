@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 
 import java.io.IOException;
@@ -19,6 +20,7 @@ public final class HeapDisk implements Disk {
     private boolean locked;
     boolean failing;
     boolean recorderFailing;
+    boolean bootsFailing;
 
     /** If set, creating a file fails for lack of space. */
     public boolean full;
@@ -79,6 +81,9 @@ public final class HeapDisk implements Disk {
 
     @Override
     public void write(String file, long position, ByteBuffer bytes) throws IOException {
+        if (bootsFailing && file.equals(BootFile.FILE)) {
+            throw new IOException("input/output error");
+        }
         if (recorderFailing && file.equals(FlightRecorderFormat.FILE_NAME)) {
             throw new IOException("input/output error");
         }

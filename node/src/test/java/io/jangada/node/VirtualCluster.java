@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
@@ -14,6 +15,8 @@ import io.jangada.raft.Standing;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +42,7 @@ public final class VirtualCluster {
         public final Counter counter = new Counter();
         public final SimulatedPartThread driver = new SimulatedPartThread();
         public final Member<Long> member;
+        final @Nullable BootGuard guard;
         public final List<String> fatal = new ArrayList<>();
 
         /** The removal messages that the member reported. */
@@ -70,12 +74,13 @@ public final class VirtualCluster {
             disk.reopen(() -> now);
             Opening.Recovered storage = recover(disk, id);
             Clock clock = () -> readClock(id);
+            this.guard = guarded ? openGuard(storage) : null;
             this.member =
                     new Member<>(
                             config(id),
                             storage,
                             counter,
-                            new VirtualTransport(id, reportedConfigurations, leader),
+                            new VirtualTransport(id, reportedConfigurations, leader, guard),
                             clock,
                             new SeededRandomSource(),
                             new CollectingStop(fatal, removed),
@@ -84,6 +89,14 @@ public final class VirtualCluster {
                             versions.getOrDefault(id, VersionSupport.DEFAULT));
             if (!versions.isEmpty()) {
                 running.values().forEach(this::exchangeVersions);
+            }
+        }
+
+        private BootGuard openGuard(Opening.Recovered storage) {
+            try {
+                return BootGuard.open(disk, storage.identity(), random::nextLong, () -> now);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
             }
         }
 
@@ -137,15 +150,23 @@ public final class VirtualCluster {
         private final ServerId self;
         private final List<List<Members>> reportedConfigurations;
         private final AtomicReference<@Nullable ServerId> leader;
+        private final @Nullable BootGuard guard;
         private final List<Delivery> unflushed = new ArrayList<>();
 
         private VirtualTransport(
                 ServerId self,
                 List<List<Members>> reportedConfigurations,
-                AtomicReference<@Nullable ServerId> leader) {
+                AtomicReference<@Nullable ServerId> leader,
+                @Nullable BootGuard guard) {
+            this.guard = guard;
             this.self = self;
             this.reportedConfigurations = reportedConfigurations;
             this.leader = leader;
+        }
+
+        @Override
+        public @Nullable BootGuard bootGuard() {
+            return guard;
         }
 
         @Override
@@ -241,6 +262,9 @@ public final class VirtualCluster {
     private final TreeMap<ServerId, VirtualMember> running = new TreeMap<>();
     public final TreeSet<ServerId> partitioned = new TreeSet<>();
     boolean duplicateForwards;
+
+    /** Whether members that start from now on have a boot guard. They exchange no claims. */
+    boolean guarded;
 
     /**
      * If set, every message takes exactly one millisecond, so messages stay in order as on a

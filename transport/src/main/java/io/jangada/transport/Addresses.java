@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.node.boot.Readmissions;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -53,7 +54,10 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
         return new Addresses(next);
     }
 
-    /** Returns the encoding to store in {@link Members#addresses}. */
+    /**
+     * Returns the encoding to store in {@link Members#addresses}. It replaces the re-admissions
+     * there; see {@link Readmissions#carryOver}.
+     */
     public Bytes encode() {
         int size = 0;
         for (List<String> memberUrls : urls.values()) {
@@ -80,7 +84,7 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
      * @throws Malformed if they are not in this transport's format
      */
     public static Addresses of(Members members) throws Malformed {
-        ByteBuffer buffer = members.addresses().buffer();
+        ByteBuffer buffer = Readmissions.addressesOf(members).buffer();
         TreeMap<ServerId, List<String>> urls = new TreeMap<>();
         try {
             while (buffer.hasRemaining()) {

@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.raft.Members;
@@ -33,6 +34,7 @@ public final class GrpcTransport implements Transport {
 
     private final TransportSettings settings;
     private final HelloExchange helloExchange;
+    private final @Nullable BootGuard bootGuard;
     private final RateLimitedLog warnings =
             new RateLimitedLog(System.getLogger(GrpcTransport.class.getName()));
     private final PeerDirectory peers;
@@ -57,9 +59,25 @@ public final class GrpcTransport implements Transport {
      * @param incarnations where to record the incarnation of each peer durably
      */
     public GrpcTransport(TransportSettings settings, Incarnations incarnations) {
+        this(settings, incarnations, null);
+    }
+
+    /**
+     * Creates a transport that also refuses peers whose data directory was rolled back or cloned.
+     *
+     * @param bootGuard the guard of this member's data directory; null to detect only wiped ones
+     */
+    public GrpcTransport(
+            TransportSettings settings, Incarnations incarnations, @Nullable BootGuard bootGuard) {
+        this.bootGuard = bootGuard;
         this.settings = settings;
         this.peers = new PeerDirectory(settings, warnings, System::nanoTime);
-        this.helloExchange = new HelloExchange(settings, peers, incarnations);
+        this.helloExchange = new HelloExchange(settings, peers, incarnations, bootGuard);
+    }
+
+    @Override
+    public @Nullable BootGuard bootGuard() {
+        return bootGuard;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.node.PeerHandshake;
+import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
@@ -52,7 +53,13 @@ final class HandshakeErrors {
                             "the peer knows this member with another data directory"
                                     + " (incarnation $2, now $3)",
                             "member $1 has lost its data: start it on its original data directory,"
-                                    + " or remove it (member remove $1) and add it again"),
+                                + " re-admit it with \"jangada member readmit $1\" and restart it,"
+                                + " or remove it (member remove $1) and add it again; "
+                                    + RefusalAdvice.MAJORITY),
+                    new Kind(
+                            "the data directory of member (\\p{XDigit}+) is refused: (.*)",
+                            "this member's data directory is refused: $2",
+                            RefusalAdvice.readmit("$1")),
                     new Kind(
                             "member id differs: this member is (.*), the peer looks for (.*)",
                             "member id differs: this member looks for $2, but the peer is $1",
@@ -90,6 +97,11 @@ final class HandshakeErrors {
     static long removedAt(String description) {
         Matcher matcher = REMOVED_AT.matcher(description);
         return matcher.matches() ? Long.parseLong(matcher.group(1)) : PeerHandshake.NO_INDEX;
+    }
+
+    static String otherIncarnation(ServerId member, long known, long claimed) {
+        return "incarnation of member %s differs: this member has %x, the peer says %x"
+                .formatted(member, known, claimed);
     }
 
     static boolean isOtherIncarnation(String description) {

@@ -9,7 +9,11 @@ import io.jangada.node.PeerHandshake;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.VersionHandshake;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Codec;
+import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.wire.Hello;
@@ -41,11 +45,21 @@ final class HelloExchange {
     private final TransportSettings settings;
     private final PeerDirectory peers;
     private final Incarnations incarnations;
+    private final BootExchange boots;
 
     /** The member behind this transport; null until the transport starts. */
     private volatile @Nullable Receiver member;
 
     HelloExchange(TransportSettings settings, PeerDirectory peers, Incarnations incarnations) {
+        this(settings, peers, incarnations, null);
+    }
+
+    HelloExchange(
+            TransportSettings settings,
+            PeerDirectory peers,
+            Incarnations incarnations,
+            @Nullable BootGuard bootGuard) {
+        this.boots = new BootExchange(settings.self(), bootGuard);
         this.settings = settings;
         this.peers = peers;
         this.incarnations = incarnations;
@@ -56,6 +70,10 @@ final class HelloExchange {
         member = receiver;
     }
 
+    BootExchange boots() {
+        return boots;
+    }
+
     /** The result of verifying a hello. */
     sealed interface Verdict {}
 
@@ -64,8 +82,20 @@ final class HelloExchange {
      * host.
      */
     record Accepted(
-            ServerId from, ConnectionType type, long electionTimeoutMillis, VersionSupport versions)
-            implements Verdict {}
+            ServerId from,
+            ConnectionType type,
+            long electionTimeoutMillis,
+            VersionSupport versions,
+            @Nullable BootClaim claim)
+            implements Verdict {
+        Accepted(
+                ServerId from,
+                ConnectionType type,
+                long electionTimeoutMillis,
+                VersionSupport versions) {
+            this(from, type, electionTimeoutMillis, versions, null);
+        }
+    }
 
     /**
      * The sender belongs to this cluster, but the local configurations do not list it, or list it
@@ -80,7 +110,12 @@ final class HelloExchange {
             implements Verdict {}
 
     /** The description for the gRPC status; {@link HandshakeErrors} turns it into log messages. */
-    record Refused(String description, boolean removed) implements Verdict {
+    record Refused(String description, boolean removed, @Nullable Ruling ruling)
+            implements Verdict {
+        Refused(String description, boolean removed) {
+            this(description, removed, null);
+        }
+
         Refused(String description) {
             this(description, false);
         }
@@ -89,7 +124,7 @@ final class HelloExchange {
     /** Builds the headers with this member's hello for a call to {@code peer}. */
     Metadata helloHeaders(ServerId peer, ConnectionType type, long electionTimeoutMillis) {
         Hello hello =
-                Hello.newBuilder()
+                boots.newHello()
                         .setProtocolVersion(PeerProtocol.PROTOCOL_VERSION)
                         .setClusterId(settings.clusterId())
                         .setFrom(settings.self().value())
@@ -160,6 +195,12 @@ final class HelloExchange {
         if (type == null) {
             return new Refused("connection type " + hello.getLane() + " is unknown");
         }
+        BootClaim claim;
+        try {
+            claim = boots.claimOf(hello);
+        } catch (Malformed malformed) {
+            return new Refused(malformed.what());
+        }
         long knownIncarnation = incarnations.known(from);
         PeerHandshake handshake = peers.handshake();
         PeerHandshake.Verdict verdict =
@@ -168,14 +209,13 @@ final class HelloExchange {
         if (verdict == PeerHandshake.Verdict.REMOVED || isKnownRemoved(from)) {
             return new Refused(HandshakeErrors.removed(from, handshake.commitIndex()), true);
         }
-        if (verdict == PeerHandshake.Verdict.OTHER_INCARNATION) {
+        // With a claim the boot guard decides, because it knows of re-admitted incarnations.
+        if (verdict == PeerHandshake.Verdict.OTHER_INCARNATION && claim == null) {
             // The peer lost its vote and its log with its disk, so it could break Raft's
             // guarantees.
             return new Refused(
-                    describeMismatch(
-                            "incarnation of member " + from,
-                            Long.toHexString(knownIncarnation),
-                            Long.toHexString(hello.getIncarnation())));
+                    HandshakeErrors.otherIncarnation(
+                            from, knownIncarnation, hello.getIncarnation()));
         }
         VersionSupport versions = HelloVersions.support(hello);
         if (versions == null) {
@@ -185,11 +225,19 @@ final class HelloExchange {
         if (unsupported != null) {
             return new Refused(unsupported);
         }
-        Accepted accepted = new Accepted(from, type, hello.getElectionTimeoutMillis(), versions);
+        Ruling ruling = boots.judge(from, claim, knownIncarnation, verified);
+        if (!(ruling instanceof Ruling.Accepted)) {
+            return new Refused(
+                    BootExchange.describe(from, ruling, knownIncarnation, hello.getIncarnation()),
+                    false,
+                    ruling);
+        }
+        Accepted accepted =
+                new Accepted(from, type, hello.getElectionTimeoutMillis(), versions, claim);
         if (!verified) {
             return acceptProvisionally(accepted, hello, configured, certificate);
         }
-        if (knownIncarnation == 0) {
+        if (knownIncarnation != hello.getIncarnation()) {
             incarnations.remember(from, hello.getIncarnation());
         }
         peers.recordVerified(from, hello.getPeerUrlsList());
@@ -257,8 +305,8 @@ final class HelloExchange {
             String description,
             boolean removed,
             Receiver receiver) {
-        if (!peers.configuredAddresses(peer).contains(address) && peers.hasLeader()) {
-            return; // Otherwise any server that claims to be of this cluster could stop a member.
+        if (!isCredible(peer, address)) {
+            return;
         }
         PeerHandshake handshake = peers.handshake();
         if (removed && handshake.onRemovalReported(peer, HandshakeErrors.removedAt(description))) {
@@ -267,6 +315,18 @@ final class HelloExchange {
                 && handshake.onIncarnationRefused(peer)) {
             receiver.incarnationRefused(peer);
         }
+    }
+
+    /** Handles the ruling that came with the refusal of this member's hello by {@code peer}. */
+    void onRuling(ServerId peer, Address address, Ruling ruling, Receiver receiver) {
+        if (isCredible(peer, address)) {
+            boots.onRuling(peer, ruling, receiver);
+        }
+    }
+
+    /** Without this check, any server that claims to be of this cluster could stop a member. */
+    private boolean isCredible(ServerId peer, Address address) {
+        return peers.configuredAddresses(peer).contains(address) || !peers.hasLeader();
     }
 
     private boolean coversAny(X509Certificate certificate, List<Address> addresses) {

@@ -13,9 +13,9 @@ public interface Incarnations {
     long known(ServerId member);
 
     /**
-     * Records the first incarnation seen from {@code member}, and returns once it is durable. It is
-     * called once per member, on a transport thread, and is the only method that may block on the
-     * disk.
+     * Records the incarnation of {@code member}, and returns once it is durable. It is called for
+     * the first one seen and after a re-admission with another, on a transport thread, and is the
+     * only method that may block on the disk.
      */
     void remember(ServerId member, long incarnation);
 }

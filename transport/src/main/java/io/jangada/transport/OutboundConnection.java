@@ -14,6 +14,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
+import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.wire.Question;
@@ -262,6 +263,7 @@ final class OutboundConnection {
         }
         current.accepted = true;
         refused = false;
+        helloExchange.boots().onAccepted(peer);
         queue.open(); // before the peer counts as connected
         drain();
         if (type.carriesRaftMessages()) {
@@ -290,7 +292,7 @@ final class OutboundConnection {
         schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
     }
 
-    private void onClosed(Attempt current, Status status, boolean removed) {
+    private void onClosed(Attempt current, Status status, Metadata trailers) {
         if (current != attempt) {
             return;
         }
@@ -315,8 +317,13 @@ final class OutboundConnection {
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
+        Ruling ruling = BootExchange.rulingOf(trailers);
+        if (ruling != null) {
+            helloExchange.onRuling(peer, current.address, ruling, receiver);
+        }
         if (refused) {
             String description = String.valueOf(status.getDescription());
+            boolean removed = trailers.containsKey(HelloExchange.REMOVED_TRAILER);
             helloExchange.onRefused(peer, current.address, description, removed, receiver);
         }
     }
@@ -427,8 +434,7 @@ final class OutboundConnection {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            runOnLoop(() ->
-                    onClosed(this, status, trailers.containsKey(HelloExchange.REMOVED_TRAILER)));
+            runOnLoop(() -> onClosed(this, status, trailers));
         }
     }
 }

@@ -13,6 +13,8 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -191,12 +193,18 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
 
     private ServerCall.Listener<FrameBatch> refuse(
             ServerCall<FrameBatch, FrameBatch> call, HelloExchange.Refused refused) {
+        Metadata trailers = BootExchange.trailers(refused.ruling());
+        if (refused.ruling() instanceof Ruling.Deferred
+                || refused.ruling() instanceof Ruling.Readmitted) {
+            // With this status the caller tries again soon.
+            call.close(Status.UNAVAILABLE.withDescription(refused.description()), trailers);
+            return new ServerCall.Listener<>() {};
+        }
         warnings.warn(
                 "refused the peer at "
                         + address(call)
                         + ": "
                         + HandshakeErrors.forRefuser(refused.description()));
-        Metadata trailers = new Metadata();
         if (refused.removed()) {
             trailers.put(HelloExchange.REMOVED_TRAILER, "yes");
         }
@@ -251,6 +259,9 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         /** Set if the sender was accepted provisionally; null for a verified member. */
         private final HelloExchange.@Nullable Provisional provisional;
 
+        /** Null unless both members have a boot guard. */
+        private final BootGuard.@Nullable Connection guarded;
+
         private final PeerCounters peerCounters;
         // Guarded by this. The stream is ended by its own event loop or by that of its replacement,
         // and must deliver nothing afterwards.
@@ -266,12 +277,17 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             this.key = new StreamKey(hello.from(), hello.type());
             this.provisional = provisional;
             this.peerCounters = peerCounters;
+            this.guarded = helloExchange.boots().connect(hello.from(), hello.claim());
         }
 
         void endIfOutOfDate() {
             if (!peers.all().containsKey(hello.from())
                     || helloExchange.isKnownRemoved(hello.from())) {
                 end(Status.ABORTED.withDescription("the caller is no longer a member"));
+            } else if (isFenced()) {
+                end(
+                        Status.ABORTED.withDescription(
+                                "the caller's member was re-admitted since its hello"));
             } else if (provisional != null
                     && !provisional.configured().equals(peers.configuredAddresses(hello.from()))) {
                 end(
@@ -279,6 +295,10 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
                                 "the caller's configuration has changed; reconnect to be"
                                         + " verified"));
             }
+        }
+
+        private boolean isFenced() {
+            return guarded != null && guarded.isFenced();
         }
 
         @Override
@@ -306,8 +326,8 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
                 end(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
                 return;
             }
-            if (provisional != null) {
-                endIfOutOfDate(); // this member may only now have applied the sender's removal
+            if (provisional != null || isFenced()) {
+                endIfOutOfDate(); // the sender may only now have been removed or replaced
             }
             if (deliver(frames)) {
                 peerCounters.receivedBytes.add(bytes.size());
@@ -323,6 +343,10 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             if (hello.type() == ConnectionType.CONTROL) {
                 // Not set at the hello, when an older stream could still deliver responses.
                 peerCounters.electionTimeoutMillis = hello.electionTimeoutMillis();
+            }
+            if (guarded != null && !guarded.isMutual()) {
+                peerCounters.refusedFrames.add(frames.size());
+                return true;
             }
             List<Frame> admitted =
                     provisional == null
@@ -376,6 +400,9 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             }
             if (hello.type().carriesRaftMessages()) {
                 peerCounters.activeIn.decrementAndGet();
+            }
+            if (guarded != null) {
+                guarded.close();
             }
             streams.remove(key, this);
             return true;

@@ -63,10 +63,10 @@ final class FakePeer implements AutoCloseable {
     private ServerCall.Listener<FrameBatch> handleVerdict(
             ServerCall<FrameBatch, FrameBatch> call, HelloExchange.Verdict verdict) {
         return switch (verdict) {
-            case HelloExchange.Accepted(_, ConnectionType type, _, _)
+            case HelloExchange.Accepted(_, ConnectionType type, _, _, _)
                     when !unknown.contains(type) ->
                     accept(call, type);
-            case HelloExchange.Accepted(_, ConnectionType type, _, _) ->
+            case HelloExchange.Accepted(_, ConnectionType type, _, _, _) ->
                     refuse(call, "lane " + type.code() + " is unknown");
             case HelloExchange.Refused refused -> refuse(call, refused.description());
             case HelloExchange.Provisional provisional -> refuse(call, provisional + " is unknown");

@@ -125,7 +125,7 @@ class HelloExchangeTest {
                                     ? 1
                                     : 0;
                 }
-                case HelloExchange.Refused(String description, boolean removed) -> {
+                case HelloExchange.Refused(String description, boolean removed, _) -> {
                     assertThat(description).hasSizeLessThan(1000);
                     assertThat(removed).isFalse();
                 }

@@ -160,7 +160,7 @@ public final class CommandRunner {
                     rejectTableFormat(printer);
                 }
                 try (Client client = connect(settings)) {
-                    new MemberCommands(flags, printer).run(command, client);
+                    new MemberCommands(flags, printer, settings.endpoints()).run(command, client);
                 }
             }
             case "make-mirror" -> {

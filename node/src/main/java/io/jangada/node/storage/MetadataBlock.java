@@ -31,7 +31,8 @@ record MetadataBlock(
     enum Kind {
         IDENTITY(1, 3),
         VOTE(2, 1),
-        SEGMENT(3, 1);
+        SEGMENT(3, 1),
+        BOOTS(4, 1);
 
         private final int code;
 

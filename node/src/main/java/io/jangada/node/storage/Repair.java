@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Offline repair that discards corrupt data so that a member can start on the rest; for a member
  * whose data no peer has. It truncates the log after the last intact entry, or drops the whole log
- * in favour of the newest intact snapshot. Nothing is deleted: discarded files are kept under names
+ * in favour of the newest intact snapshot. No data is deleted: discarded files are kept under names
  * that start with {@code cut-}.
  *
  * <p>The repair first writes what it keeps, then renames what it discards, and lowers the
@@ -173,6 +173,10 @@ public final class Repair {
     }
 
     private void carryOut() throws IOException {
+        if (alone && files.contains(BootFile.FILE)) {
+            // It may demand a discarded entry before the member votes, and no peer can send that.
+            disk.delete(BootFile.FILE);
+        }
         String prefix = DISCARDED_PREFIX + nextRepairNumber() + "-" + repairTag(reader);
         WalSegmentScan last = segmentToRebuild();
         if (last != null) {

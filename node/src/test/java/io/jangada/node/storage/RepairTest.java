@@ -60,6 +60,17 @@ final class RepairTest {
                 : "";
     }
 
+    @Test
+    void repairOfASoleMemberForgetsWhatItsBootsDemand() throws IOException {
+        MemoryDisk disk = directory(false);
+        disk.create(BootFile.FILE, DualCopyFile.BYTES);
+        disk.replace(VoteFile.FILE, new byte[DualCopyFile.BYTES]);
+
+        assertThat(repair(disk).damages()).isNotEmpty();
+
+        assertThat(disk.list()).doesNotContain(BootFile.FILE);
+    }
+
     /**
      * Flips a sample of the bytes of every file; after the repair, recovery finds the intact
      * prefix.

@@ -27,12 +27,13 @@ final class StorageDesignPageTest {
                 ByteBuffer.wrap(
                         new Manifest(1, 1, Bytes.EMPTY, 0, 1, List.of()).encode().toArray());
 
-        assertThat(MetadataBlock.Kind.values()).hasSize(3);
+        assertThat(MetadataBlock.Kind.values()).hasSize(4);
         assertThat(table("| structure | magic | kind | newest version |", 4))
                 .containsExactly(
                         blockRow("identity block", MetadataBlock.Kind.IDENTITY),
                         blockRow("vote block", MetadataBlock.Kind.VOTE),
                         blockRow("segment header block", MetadataBlock.Kind.SEGMENT),
+                        blockRow("boots block", MetadataBlock.Kind.BOOTS),
                         List.of("log record", magic(logRecord), "", "" + logRecord.get(4)),
                         List.of(
                                 "snapshot manifest",

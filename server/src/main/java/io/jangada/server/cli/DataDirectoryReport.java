@@ -5,6 +5,7 @@ import io.jangada.database.Database;
 import io.jangada.node.Chance;
 import io.jangada.node.Loader;
 import io.jangada.node.Recording;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
@@ -65,6 +66,7 @@ record DataDirectoryReport(
         try (Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
             Inspection storage = Inspection.of(disk, expectedIdentity(birth), isOnlyMember(birth));
             findings.addAll(storage.findings());
+            checkBoots(disk, storage.identity(), findings);
             long revision = loadNewestSnapshot(disk, storage, findings);
             if (box) {
                 checkBlackBox(directory.resolve(DataDirectory.BLACK_BOX), findings);
@@ -99,6 +101,17 @@ record DataDirectoryReport(
                     directory
                             + " is not a data directory: its subdirectory \"member\" is empty"
                             + advice);
+        }
+    }
+
+    private static void checkBoots(Disk disk, @Nullable Identity identity, List<Finding> findings) {
+        try {
+            if (identity != null) {
+                BootFile _ = BootFile.open(disk, identity);
+            }
+        } catch (IOException unreadable) {
+            findings.add(
+                    new Finding(Finding.Effect.REFUSED, String.valueOf(unreadable.getMessage())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Members;
@@ -84,6 +85,11 @@ record RecoveryAdvice(String atNextStart, String action) {
         String what = finding.what();
         if (what.equals(UNFINISHED_RESTORE)) {
             return "delete " + directory + " and restore again";
+        }
+        if (what.startsWith(BootFile.FILE + ": both copies are corrupt")) {
+            return "delete the file "
+                    + directory.resolve(DataDirectory.MEMBER).resolve(BootFile.FILE)
+                    + ", start the member, and re-admit it if its peers refuse it";
         }
         if (what.equals(UNREADABLE_PEERS_FILE)) {
             return "delete the file "

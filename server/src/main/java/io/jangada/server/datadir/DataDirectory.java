@@ -2,6 +2,7 @@ package io.jangada.server.datadir;
 
 import io.jangada.node.Chance;
 import io.jangada.node.PeerHandshake;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
@@ -30,8 +31,8 @@ import java.util.SortedMap;
 
 /**
  * A member's opened and locked data directory. The file {@code cluster} holds the bootstrap record;
- * {@code member/} holds the write-ahead log, the snapshots, the identity and the flight recorder;
- * {@code peers} holds the incarnations of the other members.
+ * {@code member/} holds the write-ahead log, the snapshots, the identity, the boots and the flight
+ * recorder; {@code peers} holds the incarnations of the other members.
  *
  * @param walWriteLatency the latency of write-ahead log writes, including their fsync
  */
@@ -39,6 +40,7 @@ public record DataDirectory(
         ClusterBootstrap bootstrap,
         Opening.Recovered storage,
         IncarnationFile peers,
+        BootGuard bootGuard,
         DurationHistogram walWriteLatency) {
     /** The flight recorder's file, relative to the data directory. */
     public static final String BLACK_BOX = "member/blackbox";
@@ -126,9 +128,35 @@ public record DataDirectory(
                 if (!current.equals(bootstrap) || !Files.exists(file)) {
                     write(current, file);
                 }
-                yield new DataDirectory(current, storage, openPeers(directory), walWriteLatency);
+                yield new DataDirectory(
+                        current,
+                        storage,
+                        openPeers(directory),
+                        openBootGuard(directory, storage),
+                        walWriteLatency);
             }
         };
+    }
+
+    private static BootGuard openBootGuard(Path directory, Opening.Recovered storage)
+            throws StartupException {
+        try {
+            return BootGuard.open(
+                    storage.journal().disk(),
+                    storage.identity(),
+                    Chance.system()::bits,
+                    System::nanoTime);
+        } catch (IOException unusable) {
+            StartupException refused =
+                    new StartupException(
+                            "data directory " + directory + ": " + unusable.getMessage());
+            try (Journal _ = storage.journal()) {
+                throw refused;
+            } catch (IOException unclosed) {
+                refused.addSuppressed(unclosed);
+                throw refused;
+            }
+        }
     }
 
     /** Opens the file of peer incarnations in {@code directory}. */

@@ -25,10 +25,12 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.auth.AuthService;
 import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
+import io.jangada.server.etcd.cluster.ReadmissionService;
 import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.kv.NestedTxnParser;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
@@ -115,6 +117,7 @@ public final class Services {
     public static Services of(
             Replica replica,
             MemberChangeExecutor reconfiguring,
+            BootGuard bootGuard,
             Limits limits,
             HealthService health,
             WatchDispatcher watching,
@@ -126,11 +129,13 @@ public final class Services {
         Guard guard = new Guard(users.auth());
         RequestExecutor calls = new RequestExecutor(replica, limits, guard);
         LockClaims claims = new LockClaims(replica);
+        ClusterService cluster = new ClusterService(calls, reconfiguring);
         List<BindableService> built =
                 List.of(
                         new KvService(calls, guard),
                         new MaintenanceService(calls, guard, backups).withBackupFormats(),
-                        new ClusterService(calls, reconfiguring),
+                        cluster,
+                        new ReadmissionService(calls, cluster, bootGuard),
                         new WatchService(calls, watching, bounds, guard),
                         new LeaseService(calls, leasing, guard),
                         new LockService(calls, watching, claims),

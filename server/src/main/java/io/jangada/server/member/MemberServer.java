@@ -11,6 +11,7 @@ import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
@@ -80,6 +81,7 @@ public final class MemberServer implements AutoCloseable {
     private final ServerConfig config;
     private final Node<Result> node;
     private final Replica replica;
+    private final BootGuard bootGuard;
     private final HealthService health;
     private final WatchDispatcher watchDispatcher;
     private final LeaseRenewalBatcher leaseRenewals;
@@ -94,6 +96,7 @@ public final class MemberServer implements AutoCloseable {
             ServerConfig config,
             Node<Result> node,
             Replica replica,
+            BootGuard bootGuard,
             HealthService health,
             WatchDispatcher watchDispatcher,
             LeaseRenewalBatcher leaseRenewals,
@@ -104,6 +107,7 @@ public final class MemberServer implements AutoCloseable {
         this.config = config;
         this.node = node;
         this.replica = replica;
+        this.bootGuard = bootGuard;
         this.health = health;
         this.watchDispatcher = watchDispatcher;
         this.leaseRenewals = leaseRenewals;
@@ -160,6 +164,7 @@ public final class MemberServer implements AutoCloseable {
                             config,
                             replica,
                             reconfiguring,
+                            data.bootGuard(),
                             health,
                             watchDispatcher,
                             leaseRenewals,
@@ -170,6 +175,7 @@ public final class MemberServer implements AutoCloseable {
                     config,
                     node,
                     replica,
+                    data.bootGuard(),
                     health,
                     watchDispatcher,
                     leaseRenewals,
@@ -307,6 +313,7 @@ public final class MemberServer implements AutoCloseable {
             ServerConfig config,
             Replica replica,
             MemberChangeExecutor reconfiguring,
+            BootGuard bootGuard,
             HealthService health,
             WatchDispatcher watchDispatcher,
             LeaseRenewalBatcher leaseRenewals,
@@ -321,6 +328,7 @@ public final class MemberServer implements AutoCloseable {
                 Services.of(
                         replica,
                         reconfiguring,
+                        bootGuard,
                         limits,
                         health,
                         watchDispatcher,
@@ -370,7 +378,7 @@ public final class MemberServer implements AutoCloseable {
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
-                String message = NotReadyMessage.of(replica.status(), replica.stats());
+                String message = NotReadyMessage.of(replica.status(), replica.stats(), bootGuard);
                 LOG.log(Level.INFO, message);
                 progress.accept(message);
             }

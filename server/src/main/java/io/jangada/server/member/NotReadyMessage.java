@@ -1,6 +1,8 @@
 package io.jangada.server.member;
 
 import io.jangada.node.Stats;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.raft.Status;
 
 /** Builds the log line that says why a member is not ready to serve clients yet. */
@@ -8,6 +10,22 @@ final class NotReadyMessage {
     private static final String NOT_YET = "not ready to serve client requests yet: ";
 
     private NotReadyMessage() {}
+
+    static String of(Status status, Stats stats, BootGuard guard) {
+        if (guard.isRefused()) {
+            return NOT_YET
+                    + "this member's data directory is refused as an older or a second copy; "
+                    + RefusalAdvice.readmit(status.self().toString());
+        }
+        if (status.leader() == null && !guard.refusedPeers().isEmpty()) {
+            return NOT_YET
+                    + "no leader is known, and the data directories of the members "
+                    + guard.refusedPeers()
+                    + " are refused; "
+                    + RefusalAdvice.MAJORITY;
+        }
+        return of(status, stats);
+    }
 
     static String of(Status status, Stats stats) {
         return NOT_YET + reason(status, stats);

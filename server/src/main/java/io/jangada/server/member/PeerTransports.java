@@ -43,7 +43,8 @@ final class PeerTransports {
                         config.security().peers(),
                         TransportLimits.DEFAULT.withConnections(
                                 FileDescriptorBudget.peerConnectionsMax())),
-                data.peers());
+                data.peers(),
+                data.bootGuard());
     }
 
     /**

@@ -523,6 +523,13 @@ public final class CommandSpecs {
                                 "promote",
                                 leaf("member promote", "<id>", "Promotes a learner to a voter."))
                         .addSubcommand(
+                                "readmit",
+                                leaf(
+                                        "member readmit",
+                                        "<id>",
+                                        "Re-admits a member whose data was wiped, rolled back or"
+                                                + " cloned."))
+                        .addSubcommand(
                                 "remove",
                                 leaf(
                                         "member remove",

@@ -1,6 +1,8 @@
 package io.jangada.client.cli.command;
 
+import io.jangada.client.CallException;
 import io.jangada.client.Client;
+import io.jangada.client.Members;
 import io.jangada.client.cli.args.CommandFlags;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.text.ByteText;
@@ -11,7 +13,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Runs the {@code member} commands, which list and change the cluster's members. */
-public record MemberCommands(CommandFlags flags, ResultPrinter printer) {
+public record MemberCommands(CommandFlags flags, ResultPrinter printer, List<String> endpoints) {
 
     /** Validates the arguments before it sends any request. */
     public void run(String command, Client client) {
@@ -29,8 +31,39 @@ public record MemberCommands(CommandFlags flags, ResultPrinter printer) {
                 long id = parseMemberId();
                 printer.memberChanged("promoted in", id, client.promoteMember(id));
             }
+            case "readmit" -> {
+                long id = parseMemberId();
+                printer.memberChanged("re-admitted to", id, readmit(client, id));
+            }
             default -> printer.members(client.members(KvArgumentParser.isSerializable(flags)));
         }
+    }
+
+    /** A wiped member may stop before every peer has refused it, so any endpoint may be the one. */
+    private Members readmit(Client client, long id) {
+        CallException.Failed unknown;
+        try {
+            return client.readmitMember(id);
+        } catch (CallException.Failed failed) {
+            if (!hasNotRefused(failed)) {
+                throw failed;
+            }
+            unknown = failed;
+        }
+        for (String endpoint : endpoints) {
+            try {
+                return client.pinnedTo(endpoint).readmitMember(id);
+            } catch (CallException.Failed failed) {
+                unknown = hasNotRefused(failed) ? unknown : failed;
+            } catch (CallException.TimedOut _) {
+                // This may be the refused member itself.
+            }
+        }
+        throw unknown;
+    }
+
+    private static boolean hasNotRefused(CallException failure) {
+        return String.valueOf(failure.getMessage()).contains(" has not refused member ");
     }
 
     private void add(Client client) {

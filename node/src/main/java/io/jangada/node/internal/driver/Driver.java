@@ -39,6 +39,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -76,6 +77,7 @@ public final class Driver<R> implements Part {
     private final ProposalBatcher batcher = new ProposalBatcher();
     private final MembershipChanges membershipChanges;
     private final MembershipTracker membership;
+    private final ReadmissionGate readmission;
     private final RemovedMemberGuard removedMembers;
     private final VersionTracker versions;
     private final ClusterVersionRaiser versionRaiser;
@@ -162,6 +164,7 @@ public final class Driver<R> implements Part {
                         dependencies.stop(),
                         removedMembers,
                         membershipChanges::onCommitted);
+        this.readmission = new ReadmissionGate(dependencies.transport().bootGuard(), raft);
         this.status = raft.status();
         this.members = raft.members();
         membership.update(raft, status.commitIndex(), clock.now());
@@ -194,7 +197,7 @@ public final class Driver<R> implements Part {
         try {
             return work();
         } catch (LostEntriesException lost) {
-            failStop(DataLossMessages.entriesMissing(config.self(), lost), null);
+            stopOnLostEntries(lost);
             return false;
         } catch (RuntimeException | Error broken) {
             boolean memory =
@@ -204,6 +207,16 @@ public final class Driver<R> implements Part {
         }
     }
 
+    private void stopOnLostEntries(LostEntriesException lost) {
+        UncheckedIOException unrecorded = null;
+        try {
+            readmission.onEntriesLost();
+        } catch (UncheckedIOException failure) {
+            unrecorded = failure;
+        }
+        failStop(DataLossMessages.entriesMissing(config.self(), lost), unrecorded);
+    }
+
     /**
      * Wakes the driver exactly at its election deadline. Two members that only checked the time at
      * the same ticks would campaign together and split the vote.
@@ -211,23 +224,35 @@ public final class Driver<R> implements Part {
     @Override
     public long patience(long defaultNanos) {
         long now = clock.now();
-        long next = Math.min(raft.untilElection(now), batcher.nanosUntilDue(now));
+        long next = Math.min(untilElection(now), batcher.nanosUntilDue(now));
         return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
     }
 
+    private long untilElection(long now) {
+        return readmission.holdsElectionTimer() ? Long.MAX_VALUE : raft.untilElection(now);
+    }
+
     private boolean work() {
+        UncheckedIOException unwritten = readmission.diskFailure();
+        if (unwritten != null) {
+            failStop(String.valueOf(unwritten.getMessage()), unwritten.getCause());
+            return false;
+        }
         List<DriverInbox.Event> events = inbox.drain();
         // Read the clock after draining. Otherwise a message could be dated before it was sent, and
         // a member that paused in between could elect a new leader during the old leader's lease.
         long now = clock.now();
-        boolean ticked = now - lastTickNanos >= config.tick() || raft.untilElection(now) <= 0;
+        boolean ticked = now - lastTickNanos >= config.tick() || untilElection(now) <= 0;
         if (ticked) {
             forwarder.unblock();
         }
         int handled = 0;
         try {
-            if (ticked || !events.isEmpty()) {
+            if ((ticked || !events.isEmpty()) && !readmission.holdsElectionTimer()) {
                 step(new Input.Tick(now), List.of());
+            }
+            if (isLeader() && !readmission.mayVote()) {
+                step(new Input.QuorumSilent());
             }
             while (!stopped && handled < events.size()) {
                 handle(events.get(handled++));
@@ -411,9 +436,16 @@ public final class Driver<R> implements Part {
 
     private void receive(DriverInbox.FrameReceived received) {
         Frame frame = received.frame();
+        if (!readmission.allows(frame.message())) {
+            return;
+        }
+        if (readmission.revealsLostEntries(received.from(), frame.message())) {
+            step(new Input.Lost(received.from()));
+        }
         if (screenMessage(received.from(), frame.message(), frame.payloads())) {
             versionRaiser.onReceived(received.from(), frame.message());
-            step(new Input.Receive(received.from(), frame.message()), frame.payloads());
+            Message message = readmission.sanitize(frame.message());
+            step(new Input.Receive(received.from(), message), frame.payloads());
         }
     }
 
@@ -505,6 +537,7 @@ public final class Driver<R> implements Part {
             case Output.Reconfigured(var next) -> {
                 members = next;
                 membership.onReconfigured();
+                readmission.onReconfigured(next);
             }
             case Output.ChangeEnded(var ticket, var done) ->
                     membershipChanges.onEnded(ticket, done, raft.durableTerm());
@@ -548,7 +581,11 @@ public final class Driver<R> implements Part {
                 }
             }
             case Message.Forward forward -> forwarder.onSent(sender.send(to, forward, payloads));
-            default -> sender.send(to, message, List.of());
+            default -> {
+                if (readmission.allows(message)) {
+                    sender.send(to, message, List.of());
+                }
+            }
         }
     }
 
@@ -583,6 +620,7 @@ public final class Driver<R> implements Part {
         Status next = raft.status();
         commitDispatcher.dispatch(next.durableIndex());
         membership.update(raft, next.commitIndex(), now);
+        readmission.update(next);
         status = next;
         versions.update(now, members, leader != null);
     }
@@ -669,7 +707,12 @@ public final class Driver<R> implements Part {
 
     /** Whether this member lags so far that clients should use another one. */
     public boolean isBehind() {
-        return lagDetector.isLagging();
+        return lagDetector.isLagging() || isRefused();
+    }
+
+    /** Whether the cluster refuses this member's data directory. Any thread. */
+    public boolean isRefused() {
+        return readmission.isRefused();
     }
 
     public boolean isStopped() {

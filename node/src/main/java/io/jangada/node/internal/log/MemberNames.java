@@ -1,11 +1,14 @@
 package io.jangada.node.internal.log;
 
+import io.jangada.node.boot.Readmission;
+import io.jangada.node.boot.Readmissions;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -61,6 +64,13 @@ public record MemberNames(Function<ServerId, String> names) {
         if (before.isJoint() != after.isJoint()) {
             changes.add((after.isJoint() ? "entered" : "left") + " the joint configuration");
         }
+        SortedMap<ServerId, Readmission> readmittedBefore = Readmissions.of(before);
+        Readmissions.of(after)
+                .forEach((member, readmission) -> {
+                    if (!readmission.equals(readmittedBefore.get(member))) {
+                        changes.add("re-admitted " + of(member));
+                    }
+                });
         if (changes.isEmpty()) {
             boolean moved = !before.addresses().equals(after.addresses());
             changes.add(moved ? "updated peer addresses" : "changed a pending promotion");

@@ -118,8 +118,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                                 .build());
     }
 
-    private <T> void change(
-            MemberChange change, StreamObserver<T> out, Function<Members, T> toResponse) {
+    <T> void change(MemberChange change, StreamObserver<T> out, Function<Members, T> toResponse) {
         CallContext call = CallContext.current();
         memberChanges.execute(
                 change,
@@ -160,7 +159,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .build();
     }
 
-    private List<Member> members(Members configuration) {
+    List<Member> members(Members configuration) {
         return memberView.entries(configuration).stream().map(ClusterService::member).toList();
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.cluster;
 
+import io.jangada.node.boot.Readmission;
+import io.jangada.node.boot.Readmissions;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -40,6 +42,9 @@ sealed interface MemberChange {
     /** Promotes a learner to a voter. */
     record Promote(ServerId id) implements MemberChange {}
 
+    /** Makes one copy of a refused data directory the member. */
+    record Readmit(ServerId id, Readmission readmission) implements MemberChange {}
+
     /** Returns whether the configuration {@code current} already reflects this change. */
     default boolean isDone(Members current, MemberView memberView) {
         return switch (this) {
@@ -48,11 +53,17 @@ sealed interface MemberChange {
             case Update update ->
                     update.peerUrls.equals(memberView.addresses(current).urls().get(update.id));
             case Promote promote -> current.isVoter(promote.id);
+            case Readmit readmit ->
+                    readmit.readmission.equals(Readmissions.of(current).get(readmit.id));
         };
     }
 
     /** Returns the configuration that results from applying this change to {@code current}. */
     default Members applyTo(Members current, MemberView memberView) {
+        return Readmissions.carryOver(current, change(current, memberView));
+    }
+
+    private Members change(Members current, MemberView memberView) {
         return switch (this) {
             case Add add ->
                     (add.learner ? current.withLearner(add.id) : current.withJoining(add.id))
@@ -75,6 +86,7 @@ sealed interface MemberChange {
                                     .with(update.id, update.peerUrls)
                                     .encode());
             case Promote promote -> current.promote(promote.id);
+            case Readmit readmit -> Readmissions.with(current, readmit.id, readmit.readmission);
         };
     }
 

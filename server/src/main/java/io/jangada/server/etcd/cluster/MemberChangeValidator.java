@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.cluster;
 
+import io.jangada.node.boot.Readmission;
+import io.jangada.node.boot.Readmissions;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.EtcdError;
@@ -65,6 +67,18 @@ public final class MemberChangeValidator {
             }
             case MemberChange.Update(ServerId id, List<String> urls) ->
                     member == null ? EtcdError.MEMBER_NOT_FOUND : checkPeerUrls(id, urls, all);
+            case MemberChange.Readmit(ServerId id, Readmission readmission) -> {
+                if (member == null) {
+                    yield EtcdError.MEMBER_NOT_FOUND;
+                }
+                // Two directories must never share a number.
+                Readmission last = Readmissions.of(current).get(id);
+                boolean overtaken =
+                        last != null
+                                && last.number() >= readmission.number()
+                                && !last.equals(readmission);
+                yield overtaken ? EtcdError.MEMBER_EXISTS : null;
+            }
             case MemberChange.Promote _ -> {
                 if (member == null) {
                     yield EtcdError.MEMBER_NOT_FOUND;

@@ -29,6 +29,7 @@ public final class RootGate implements ServerInterceptor {
                     CLUSTER + "MemberRemove",
                     CLUSTER + "MemberUpdate",
                     CLUSTER + "MemberPromote",
+                    "jangadapb.Admin/MemberReadmit",
                     MAINTENANCE + "Defragment",
                     MAINTENANCE + "Hash",
                     MAINTENANCE + "HashKV",

@@ -1,0 +1,103 @@
+package io.jangada.node.boot;
+
+import io.jangada.raft.ServerId;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+
+/**
+ * The contents of the file {@code boots}; node/DESIGN.md has the format. Immutable.
+ *
+ * @param clusterId the cluster that all but the history refers to
+ * @param readmission the number of the last re-admission that this directory took; 0 if none
+ * @param catchUp the entry that the log must hold before this member votes
+ * @param refused whether this directory waits for a re-admission
+ * @param peers the last accepted boot of each peer, the longest unchanged first
+ */
+record BootState(
+        long clusterId,
+        BootHistory history,
+        long readmission,
+        LogPosition catchUp,
+        boolean refused,
+        SequencedMap<ServerId, PeerBoot> peers) {
+    /** As many as a configuration can have. Only removed members are ever evicted in practice. */
+    static final int PEERS_MAX = 64;
+
+    /** The directory that a peer was last accepted with. */
+    record PeerBoot(long readmission, long incarnation, Boot boot) {
+        static PeerBoot of(BootClaim claim) {
+            return new PeerBoot(claim.readmission(), claim.incarnation(), claim.history().latest());
+        }
+    }
+
+    BootState {
+        peers = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(peers));
+    }
+
+    static BootState initial(long clusterId, BootHistory history) {
+        return new BootState(
+                clusterId, history, 0, LogPosition.START, false, new LinkedHashMap<>());
+    }
+
+    BootState withNextBoot(long id) {
+        return new BootState(clusterId, history.next(id), readmission, catchUp, refused, peers);
+    }
+
+    BootState asRefused() {
+        return new BootState(clusterId, history, readmission, catchUp, true, peers);
+    }
+
+    BootState asReadmitted(long number, LogPosition position) {
+        return new BootState(clusterId, history, number, position, false, peers);
+    }
+
+    BootState withPeer(ServerId peer, PeerBoot boot) {
+        SequencedMap<ServerId, PeerBoot> next = new LinkedHashMap<>(peers);
+        next.putLast(peer, boot);
+        if (next.size() > PEERS_MAX) {
+            next.pollFirstEntry();
+        }
+        return new BootState(clusterId, history, readmission, catchUp, refused, next);
+    }
+
+    ByteBuffer encode() {
+        int longs = 5 + history.ids().size() + 5 * peers.size();
+        ByteBuffer out = ByteBuffer.allocate(longs * Long.BYTES + 3);
+        out.putLong(clusterId).putLong(readmission);
+        out.putLong(catchUp.index()).putLong(catchUp.term()).put((byte) (refused ? 1 : 0));
+        out.putLong(history.epoch()).put((byte) history.ids().size());
+        history.ids().forEach(out::putLong);
+        out.put((byte) peers.size());
+        peers.forEach((peer, one) -> {
+            out.putLong(peer.value()).putLong(one.readmission()).putLong(one.incarnation());
+            out.putLong(one.boot().epoch()).putLong(one.boot().id());
+        });
+        return out.flip();
+    }
+
+    /** Decodes a body whose checksum is valid. */
+    static BootState decode(ByteBuffer in) {
+        long clusterId = in.getLong();
+        long readmission = in.getLong();
+        LogPosition catchUp = new LogPosition(in.getLong(), in.getLong());
+        boolean refused = in.get() != 0;
+        long epoch = in.getLong();
+        List<Long> ids = new ArrayList<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            ids.add(in.getLong());
+        }
+        SequencedMap<ServerId, PeerBoot> peers = new LinkedHashMap<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            peers.put(
+                    new ServerId(in.getLong()),
+                    new PeerBoot(in.getLong(), in.getLong(), new Boot(in.getLong(), in.getLong())));
+        }
+        return new BootState(
+                clusterId, new BootHistory(epoch, ids), readmission, catchUp, refused, peers);
+    }
+}

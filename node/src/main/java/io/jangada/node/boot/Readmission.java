@@ -1,0 +1,24 @@
+package io.jangada.node.boot;
+
+/**
+ * The cluster's decision that one copy of a data directory is the member from now on. It is part of
+ * the configuration; see {@link Readmissions}.
+ *
+ * @param number counts the member's re-admissions, from 1
+ * @param incarnation the incarnation of the admitted directory
+ * @param boot the boot in which the admitted directory was refused
+ * @param otherIncarnation whether the cluster knew the member with another incarnation before
+ */
+public record Readmission(long number, long incarnation, Boot boot, boolean otherIncarnation) {
+    /**
+     * Whether {@code claim} comes from the admitted directory. A refused copy makes no more boots,
+     * so a later boot is a clone's. A wiped member stops instead, and has to boot again.
+     */
+    boolean admits(BootClaim claim) {
+        return claim.incarnation() == incarnation
+                && (otherIncarnation
+                        ? claim.history().contains(boot)
+                        : claim.history().latest().equals(boot))
+                && claim.hasCompatibleLog(otherIncarnation);
+    }
+}

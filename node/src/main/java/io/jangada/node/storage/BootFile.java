@@ -1,0 +1,81 @@
+package io.jangada.node.storage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The file {@code boots}: two copies of one metadata block, rewritten in place so that a member can
+ * start on a full disk. It lies beside the log, so that it is rolled back with it. Version 0.4.0
+ * ignores it. Not thread-safe.
+ *
+ * <p>Internal to Jangada: public only for its other packages and modules.
+ */
+public final class BootFile {
+    /** The file's name. */
+    public static final String FILE = "boots";
+
+    private final Disk disk;
+    private final StorageId storageId;
+    private final @Nullable MetadataBlock stored;
+    private long sequence;
+
+    private BootFile(Disk disk, StorageId storageId, @Nullable MetadataBlock stored) {
+        this.disk = disk;
+        this.storageId = storageId;
+        this.stored = stored;
+        this.sequence = stored == null ? 0 : stored.sequence();
+    }
+
+    /**
+     * Reads the file, which need not exist.
+     *
+     * @throws IOException if both copies are corrupt, or have a newer format
+     */
+    public static BootFile open(Disk disk, Identity identity) throws IOException {
+        StorageId storageId = new StorageId(identity.clusterId(), identity.incarnation(), 0);
+        if (!disk.list().contains(FILE)) {
+            return new BootFile(disk, storageId, null);
+        }
+        MetadataBlock best;
+        try {
+            best = DualCopyFile.read(disk, FILE, MetadataBlock.Kind.BOOTS).best();
+        } catch (MetadataBlock.NewerFormatException newer) {
+            throw new IOException(newer.getMessage(), newer);
+        }
+        if (best == null) {
+            throw new IOException(
+                    ("%s: both copies are corrupt (offsets 0 and %d); delete the file, start the"
+                                    + " member, and run \"jangada member readmit %s\" if its peers"
+                                    + " refuse it")
+                            .formatted(FILE, MetadataBlock.BYTES, identity.memberId()));
+        }
+        // A file that survived the deletion of all others describes the previous directory.
+        boolean own = best.incarnation() == identity.incarnation();
+        return new BootFile(disk, storageId, own ? best : null);
+    }
+
+    /** The contents at the time of {@link #open}; null if there were none. */
+    public @Nullable ByteBuffer body() {
+        return stored == null ? null : stored.body().duplicate();
+    }
+
+    /** Replaces the contents with at most 4,048 bytes. Blocks until both copies are durable. */
+    public void write(ByteBuffer body) throws IOException {
+        DualCopyFile.Contents contents =
+                new DualCopyFile.Contents(
+                        MetadataBlock.Kind.BOOTS, 1, storageId, sequence + 1, body);
+        if (sequence == 0) {
+            DualCopyFile.create(disk, FILE, contents);
+        } else {
+            // A killed process may have left the best copy, or the file's name, without an fsync.
+            if (stored != null && sequence == stored.sequence()) {
+                disk.force(FILE);
+                disk.forceDirectory();
+            }
+            DualCopyFile.rewrite(disk, FILE, stored == null ? 0 : 1 - stored.copy(), contents);
+        }
+        sequence++;
+    }
+}

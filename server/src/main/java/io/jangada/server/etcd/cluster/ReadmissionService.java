@@ -1,0 +1,77 @@
+package io.jangada.server.etcd.cluster;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.MemberReadmitRequest;
+import io.jangada.api.jangadapb.MemberReadmitResponse;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.ReadmissionPlan;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.Replica;
+
+/**
+ * Serves {@code member readmit}. {@code AdminBarrier} has made a linearizable read before the call
+ * arrives here, so the member list and the cluster version are current.
+ */
+public final class ReadmissionService extends AdminGrpc.AdminImplBase {
+    private final RequestExecutor executor;
+    private final ClusterService cluster;
+    private final BootGuard guard;
+
+    public ReadmissionService(RequestExecutor executor, ClusterService cluster, BootGuard guard) {
+        this.executor = executor;
+        this.cluster = cluster;
+        this.guard = guard;
+    }
+
+    @Override
+    public void memberReadmit(
+            MemberReadmitRequest request, StreamObserver<MemberReadmitResponse> out) {
+        if (request.getID() == 0
+                || !executor.replica()
+                        .memberView()
+                        .members()
+                        .all()
+                        .contains(new ServerId(request.getID()))) {
+            out.onError(EtcdError.MEMBER_NOT_FOUND.exception());
+            return;
+        }
+        ServerId id = new ServerId(request.getID());
+        switch (plan(id)) {
+            case ReadmissionPlan.Rejected(String reason) ->
+                    out.onError(
+                            Status.FAILED_PRECONDITION
+                                    .withDescription("cannot re-admit: " + reason)
+                                    .asRuntimeException());
+            case ReadmissionPlan.Ready(var readmission) ->
+                    cluster.change(
+                            new MemberChange.Readmit(id, readmission),
+                            out,
+                            configuration ->
+                                    MemberReadmitResponse.newBuilder()
+                                            .setHeader(executor.header(0))
+                                            .addAllMembers(cluster.members(configuration))
+                                            .build());
+        }
+    }
+
+    private ReadmissionPlan plan(ServerId id) {
+        Replica replica = executor.replica();
+        if (replica.clusterVersion() == ClusterVersion.INITIAL) {
+            return new ReadmissionPlan.Rejected(
+                    ("that needs cluster version 2, and the cluster is at version 1; remove the"
+                                    + " member (member remove %s) and add it again with an empty"
+                                    + " data directory")
+                            .formatted(id));
+        }
+        if (id.equals(replica.self())) {
+            return new ReadmissionPlan.Rejected(
+                    "member %s is not refused: it has served this call itself".formatted(id));
+        }
+        return guard.planReadmission(id);
+    }
+}
