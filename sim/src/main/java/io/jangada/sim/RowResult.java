@@ -17,6 +17,7 @@ import io.jangada.sim.nemesis.SlowDiskRow;
 import io.jangada.sim.nemesis.SnapshotInterruptionRow;
 import io.jangada.sim.seed.ClusterPowerCutRow;
 import io.jangada.sim.seed.DiskErrorRow;
+import io.jangada.sim.seed.DiskRollbackRow;
 import io.jangada.sim.seed.MembershipChurnRow;
 import io.jangada.sim.storage.CorruptionMatrixRow;
 import io.jangada.sim.storage.FileCorruptionRow;
@@ -80,6 +81,7 @@ record RowResult(
                             Map.entry(19, () -> new FlappingLinkRow(SEEDS)),
                             Map.entry(20, () -> new PausedLeaderRow(SEEDS)),
                             Map.entry(21, () -> new ClockFaultRow(SEEDS)),
+                            Map.entry(15, () -> new DiskRollbackRow(DiskRollbackRow.RUNS_REQUIRED)),
                             Map.entry(22, () -> new MembershipChurnRow(CHANGE_RUNS)),
                             Map.entry(23, () -> new LeadershipTransferRow(SEEDS)),
                             Map.entry(25, () -> new SnapshotInterruptionRow(1, 1)),

@@ -34,7 +34,8 @@ import java.util.concurrent.Callable;
             "  12  power cuts of all members         22  membership changes with crashes",
             "  13  crashes in critical operations    23  leadership transfers",
             "  14  corruption of every stored byte   25  interrupted snapshot transfers",
-            "  16  lost and duplicated messages      26  rolling upgrades"
+            "  15  wiped and rolled-back disks       26  rolling upgrades",
+            "  16  lost and duplicated messages"
         },
         footer = {
             "",

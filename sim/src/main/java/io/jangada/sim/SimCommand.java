@@ -107,8 +107,9 @@ final class SimCommand implements Callable<Integer> {
             names = "--workload",
             paramLabel = "NAME",
             description =
-                    "Run only this workload: key-value, database, or rolling-upgrade (key-value"
-                        + " while the members are upgraded one by one). By default each seed of the"
+                    "Run only this workload: key-value, database, rolling-upgrade (key-value while"
+                        + " the members are upgraded one by one), or disk-rollback (key-value while"
+                        + " disks are wiped, rolled back and cloned). By default each seed of the"
                         + " mix runs the first two, and the other families run key-value.")
     @Nullable String workload;
 

@@ -279,6 +279,16 @@ public final class InvariantOracle {
         server.appliedIndex = index;
     }
 
+    /** Records that an operator has given the stopped member {@code id} another disk. */
+    public void diskReplaced(ServerId id) {
+        shadow(id).diskReplaced();
+    }
+
+    /** Returns whether the committed entries up to {@code index} are durable at {@code id}. */
+    public boolean hasDurably(ServerId id, long index) {
+        return index <= committed() && shadow(id).durable.matchesUpTo(history.committed, index);
+    }
+
     /** Records that the process of {@code id} has crashed. */
     public void crashed(ServerId id) {
         shadow(id).crashed();

@@ -37,7 +37,8 @@ final class MonotonicState extends Invariant {
                 hardState.votedFor() == null
                         && hardState.currentTerm() == log.term(log.last())
                         && hardState.currentTerm() > server.durableHardState.currentTerm();
-        return hardState.equals(server.durableHardState)
+        return server.diskUnknown
+                        || hardState.equals(server.durableHardState)
                         || server.pendingHardStates.contains(hardState)
                         || termComesFromLog
                 ? null

@@ -28,6 +28,15 @@ public final class ShadowMember {
     /** The part of the log that the disk has reported as durable. */
     final DigestLog durable = new DigestLog();
 
+    /** What was durable on the disk that an operator has replaced. */
+    final DigestLog formerlyDurable = new DigestLog();
+
+    /** How often an operator has replaced the disk. */
+    int diskNumber;
+
+    /** Whether the member has not started on its current disk yet. */
+    boolean diskUnknown;
+
     HardState durableHardState = HardState.INITIAL;
 
     /**
@@ -149,6 +158,15 @@ public final class ShadowMember {
         while (!pendingHardStates.isEmpty() && !pendingHardStates.remove().equals(hardState)) {}
     }
 
+    /** Releases the member from the promises that it made on its previous disk. */
+    void diskReplaced() {
+        formerlyDurable.copyFrom(durable);
+        durable.truncateAfter(0);
+        acknowledgedIndex = 0;
+        diskNumber++;
+        diskUnknown = true;
+    }
+
     void crashed() {
         running = false;
         previousStatus = null;
@@ -164,6 +182,7 @@ public final class ShadowMember {
     void started(HardState hardState, long firstSuspect) {
         suspectFrom = firstSuspect > log.last() ? 0 : firstSuspect;
         running = true;
+        diskUnknown = false;
         pending.clear();
         pendingHardStates.clear();
         durable.copyFrom(log);

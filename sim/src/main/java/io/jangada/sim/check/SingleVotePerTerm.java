@@ -13,11 +13,12 @@ import java.util.TreeMap;
  * I10: a server votes for at most one candidate in a term, even across restarts (Raft paper §5.2).
  */
 final class SingleVotePerTerm extends Invariant {
-    private record Ballot(long term, ServerId voter) implements Comparable<Ballot> {
+    private record Ballot(long term, ServerId voter, int disk) implements Comparable<Ballot> {
         @Override
         public int compareTo(Ballot other) {
             int order = Long.compare(term, other.term);
-            return order != 0 ? order : voter.compareTo(other.voter);
+            order = order != 0 ? order : voter.compareTo(other.voter);
+            return order != 0 ? order : Integer.compare(disk, other.disk);
         }
     }
 
@@ -41,7 +42,8 @@ final class SingleVotePerTerm extends Invariant {
     }
 
     private @Nullable String recordVote(ShadowMember server, long term, ServerId candidate) {
-        ServerId other = votes.putIfAbsent(new Ballot(term, server.id()), candidate);
+        ServerId other =
+                votes.putIfAbsent(new Ballot(term, server.id(), server.diskNumber), candidate);
         return other == null || other.equals(candidate)
                 ? null
                 : "%s voted twice in term %d, for %s and for %s"

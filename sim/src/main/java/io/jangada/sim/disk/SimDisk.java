@@ -490,6 +490,12 @@ public final class SimDisk implements Disk {
         return next;
     }
 
+    /** Replaces all files with durable copies of those of {@code other}. Ends the process. */
+    public void replaceWith(SimDisk other) {
+        killed();
+        directory = other.copy().directory;
+    }
+
     /**
      * Drops the clean pages from the page cache, as under memory pressure, so that reads see the
      * medium again.

@@ -19,13 +19,16 @@ public enum WorkloadKind {
     /** {@link DatabaseLoad}. */
     DATABASE,
     /** {@link #KEY_VALUE} during a rolling upgrade; see {@link World#withRollingUpgrade}. */
-    ROLLING_UPGRADE;
+    ROLLING_UPGRADE,
+    /** {@link #KEY_VALUE} while disks go back in time; see {@link World#withDiskRollbacks}. */
+    DISK_ROLLBACK;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
         return switch (this) {
             case KEY_VALUE -> scene.world();
             case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
+            case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
             case DATABASE ->
                     new World<>(
                             scene.seed(),
@@ -51,7 +54,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database or rolling-upgrade"
+                                "no such workload: %s; use key-value, database, rolling-upgrade or disk-rollback"
                                         .formatted(word)));
     }
 

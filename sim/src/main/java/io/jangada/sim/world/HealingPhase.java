@@ -141,7 +141,10 @@ final class HealingPhase<R> {
             }
         }
         int majority = world.hosts().size() / 2 + 1;
-        while (!world.setup().changes() && starting.size() > majority && choice.happens(0.5)) {
+        while (!world.setup().changes()
+                && !world.replacesDisks()
+                && starting.size() > majority
+                && choice.happens(0.5)) {
             starting.remove(choice.below(starting.size()));
         }
         return starting;

@@ -8,6 +8,7 @@ import io.jangada.node.Part;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -22,6 +23,7 @@ import io.jangada.sim.disk.SimDisk;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,6 +58,7 @@ final class SimHost<R> {
     private @Nullable Member<R> member;
     private @Nullable MonitoredStateMachine<R> machine;
     private @Nullable QueueLimitCheck queueLimits;
+    private @Nullable BootGuard bootGuard;
     private final List<Part> agents = new ArrayList<>();
     private final boolean[] woken = new boolean[AGENT_COUNT];
 
@@ -153,7 +156,7 @@ final class SimHost<R> {
             diskFaults.beginRecovery(interruptStartAfter);
             interruptStartAfter = -1;
             crashPoints.beginRecovery();
-            opening = open(disk);
+            opening = recordBoot(open(disk));
         } catch (DiskFaultModel.SimulatedCrash lost) {
             diskFaults.endRecovery();
             world.coverage().count("start cut off");
@@ -169,6 +172,17 @@ final class SimHost<R> {
         switch (opening) {
             case Opening.Refused(String reason) -> onStartRefused(reason);
             case Opening.Recovered recovered -> run(recovered);
+        }
+    }
+
+    private Opening recordBoot(Opening opening) {
+        try {
+            if (opening instanceof Opening.Recovered recovered) {
+                bootGuard = world.boot(this, recovered.identity());
+            }
+            return opening;
+        } catch (IOException failure) {
+            return new Opening.Refused(String.valueOf(failure.getMessage()));
         }
     }
 
@@ -471,6 +485,11 @@ final class SimHost<R> {
         @Override
         public void leader(@Nullable ServerId leader) {
             endpoint.leader(leader);
+        }
+
+        @Override
+        public @Nullable BootGuard bootGuard() {
+            return bootGuard;
         }
 
         @Override

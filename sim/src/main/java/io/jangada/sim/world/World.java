@@ -10,6 +10,8 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.HardState;
@@ -25,6 +27,7 @@ import io.jangada.sim.check.Violation;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +108,7 @@ public final class World<R> {
     private @Nullable Consumer<String> traceSink;
     private Witness witness = Witness.NONE;
     private @Nullable RollingUpgrade upgrade;
+    private @Nullable DiskRollbacks rollbacks;
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
     private int commandBytesMax;
@@ -202,12 +206,26 @@ public final class World<R> {
     }
 
     /**
+     * Gives each member a {@link BootGuard}. If the cluster has at least three voters, no
+     * membership changes and no corruption, an operator also wipes, rolls back, clones and mixes up
+     * disks, and re-admits their members. Returns this object.
+     */
+    public World<R> withDiskRollbacks() {
+        rollbacks = new DiskRollbacks(this, KeyedRandom.of(seed, "rollbacks", 0));
+        return this;
+    }
+
+    /**
      * Runs the simulation on the calling thread, to the end or to the first violation. Call it
      * once.
      */
     public Run run() {
         hosts.forEach(SimHost::start);
-        handshakes.round();
+        if (rollbacks == null) {
+            handshakes.round();
+        } else {
+            rollbacks.begin(faults);
+        }
         if (upgrade != null) {
             upgrade.begin();
         }
@@ -342,6 +360,16 @@ public final class World<R> {
         return upgrade == null ? VersionSupport.DEFAULT : upgrade.onStart(host);
     }
 
+    /** Records the boot of the process that {@code host} is starting, if members have guards. */
+    @Nullable BootGuard boot(SimHost<R> host, Identity identity) throws IOException {
+        return rollbacks == null ? null : rollbacks.handshakes().boot(host, identity);
+    }
+
+    /** Whether a re-admission may be pending, which needs a majority without its member. */
+    boolean replacesDisks() {
+        return rollbacks != null;
+    }
+
     Member.Instruments instruments(SimHost<R> host) {
         return new Member.Instruments(
                 probe -> coverage.count("probe " + probe),
@@ -396,6 +424,9 @@ public final class World<R> {
 
     void crashed(SimHost<R> host) {
         oracle.crashed(host.id);
+        if (rollbacks != null) {
+            rollbacks.handshakes().onCrash(host);
+        }
         if (upgrade != null) {
             upgrade.check().onCrash(host);
         }
@@ -429,12 +460,14 @@ public final class World<R> {
     void onFatal(SimHost<R> host, String reason) {
         trace(host.id, "stops itself:", reason);
         coverage.count("member stopped itself");
-        boolean tooOld = upgrade != null && upgrade.acceptStop(host, reason);
-        if (!tooOld && !host.diskFaults.hasFaulted() && !host.corrupted) {
+        boolean expected =
+                (upgrade != null && upgrade.acceptStop(host, reason))
+                        || (rollbacks != null && rollbacks.acceptStop(host, reason));
+        if (!expected && !host.diskFaults.hasFaulted() && !host.corrupted) {
             oracle.report("I23", host.id + " stopped itself without a disk fault: " + reason);
         }
         long since = Math.max(host.diskFaults.faultReportedAt(), host.pausedUntil());
-        if (!tooOld
+        if (!expected
                 && host.diskFaults.hasFaulted()
                 && !host.corrupted
                 && eventQueue.now() - since > STOP_DEADLINE_NANOS) {
@@ -459,6 +492,12 @@ public final class World<R> {
                 return;
             }
         }
+        if (rollbacks != null) {
+            if (!rollbacks.handshakes().isOpen(from, hosts.get((int) to.value() - 1))) {
+                return;
+            }
+            rollbacks.onSend(from, frame);
+        }
         network.send(from.number, (int) to.value() - 1, codec.transmit(frame));
     }
 
@@ -468,6 +507,9 @@ public final class World<R> {
             trace(hosts.get(from).id, "->", hosts.get(to).id, frame.message());
         }
         SimHost<R> host = hosts.get(to);
+        if (rollbacks != null && !rollbacks.handshakes().delivers(hosts.get(from), host)) {
+            return;
+        }
         host.receive(hosts.get(from).id, host.crashPoints.onReceive(frame));
     }
 

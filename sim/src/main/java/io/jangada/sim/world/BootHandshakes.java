@@ -1,0 +1,226 @@
+package io.jangada.sim.world;
+
+import io.jangada.node.Member;
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.Ruling;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
+import io.jangada.sim.chance.Choice;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+
+/**
+ * The connections between the hosts, as the product's {@link BootGuard} allows them. Frames pass
+ * only after an accepted hello. Answers get lost, connections stay half-open after a crash, and the
+ * power fails while a guard writes. Checks B2.
+ */
+final class BootHandshakes {
+    private static final double ANSWERS_LOST = 0.1;
+    private static final double WRITES_INTERRUPTED = 0.05;
+    private static final int WRITE_OPERATIONS = 5;
+
+    /** The state of the connection from one host to another. */
+    private static final class Link {
+        /** The callee's side, which can outlive the caller's process. */
+        BootGuard.@Nullable Connection inbound;
+
+        /** Whether the caller's current process knows that it was accepted. */
+        boolean open;
+
+        /** The last claim that the callee accepted, in any of its processes. */
+        @Nullable BootClaim accepted;
+    }
+
+    private record Boot(BootGuard guard, Identity identity) {}
+
+    private final World<?> world;
+    private final Choice choice;
+    private final IntPredicate mayBeRefused;
+    private final Link[][] links;
+    private final TreeMap<Integer, Boot> boots = new TreeMap<>();
+
+    /**
+     * @param mayBeRefused whether the host with this number runs on a replaced disk
+     */
+    BootHandshakes(World<?> world, Choice choice, IntPredicate mayBeRefused) {
+        this.world = world;
+        this.choice = choice;
+        this.mayBeRefused = mayBeRefused;
+        int hosts = world.hosts().size();
+        this.links = new Link[hosts][hosts];
+        for (Link[] row : links) {
+            for (int to = 0; to < hosts; to++) {
+                row[to] = new Link();
+            }
+        }
+    }
+
+    /** Boots a disk that no host runs on. */
+    BootGuard open(Disk disk, Identity identity) throws IOException {
+        return BootGuard.open(disk, identity, choice::bits, world.eventQueue()::now);
+    }
+
+    /** Records the boot of a host's new process. */
+    BootGuard boot(SimHost<?> host, Identity identity) throws IOException {
+        BootGuard guard = open(host.disk, identity);
+        boots.put(host.number, new Boot(guard, identity));
+        return guard;
+    }
+
+    /** The guard of the host's latest process. */
+    BootGuard guard(SimHost<?> host) {
+        return latestBoot(host).guard();
+    }
+
+    Identity identity(SimHost<?> host) {
+        return latestBoot(host).identity();
+    }
+
+    private Boot latestBoot(SimHost<?> host) {
+        Boot boot = boots.get(host.number);
+        if (boot == null) {
+            throw new IllegalStateException(host.id + " has never started");
+        }
+        return boot;
+    }
+
+    /** The last claim of {@code from} that {@code by} has accepted. */
+    @Nullable BootClaim accepted(SimHost<?> from, SimHost<?> by) {
+        return links[from.number][by.number].accepted;
+    }
+
+    /** Whether the current process of {@code from} is connected to that of {@code to}. */
+    boolean isOpen(SimHost<?> from, SimHost<?> to) {
+        return links[from.number][to.number].open;
+    }
+
+    /** Whether a frame that arrives at {@code to} reaches its member. */
+    boolean delivers(SimHost<?> from, SimHost<?> to) {
+        Link link = links[from.number][to.number];
+        BootGuard.Connection inbound = link.inbound;
+        if (inbound != null && inbound.isFenced()) {
+            close(link);
+            return false;
+        }
+        return inbound != null && inbound.isMutual();
+    }
+
+    private static void close(Link link) {
+        if (link.inbound != null) {
+            link.inbound.close();
+        }
+        link.inbound = null;
+        link.open = false;
+    }
+
+    void onCrash(SimHost<?> host) {
+        for (SimHost<?> peer : world.hosts()) {
+            close(links[peer.number][host.number]);
+            Link outbound = links[host.number][peer.number];
+            outbound.open = false;
+            closeAfterKeepAlive(outbound);
+        }
+    }
+
+    private void closeAfterKeepAlive(Link link) {
+        BootGuard.Connection halfOpen = link.inbound;
+        world.eventQueue()
+                .after(
+                        choice.spread(1, world.setup().core().electionTimeoutMin()),
+                        () -> {
+                            if (halfOpen != null && halfOpen.equals(link.inbound)) {
+                                close(link);
+                            }
+                        });
+    }
+
+    /** Lets each member send a hello to each peer, and schedules the next round. */
+    void round() {
+        for (SimHost<?> from : world.hosts()) {
+            for (SimHost<?> to : world.hosts()) {
+                if (from.isUp() && !from.isPaused() && isReachable(from, to)) {
+                    hello(from, to);
+                }
+            }
+        }
+        world.eventQueue().after(world.setup().core().heartbeat(), this::round);
+    }
+
+    /** Whether a hello from the machine of {@code from} would be answered. */
+    boolean isReachable(SimHost<?> from, SimHost<?> to) {
+        return from.number != to.number
+                && to.isUp()
+                && !to.isPaused()
+                && world.network().isOpen(from.number, to.number);
+    }
+
+    private void hello(SimHost<?> from, SimHost<?> to) {
+        BootGuard caller = guard(from);
+        BootClaim claim = caller.claim();
+        Ruling ruling = write(to, () -> guard(to).judge(from.id, claim, 0, true));
+        if (ruling == null) {
+            return;
+        }
+        Link link = links[from.number][to.number];
+        if (ruling instanceof Ruling.Accepted) {
+            link.accepted = claim;
+            if (!link.open && !choice.happens(ANSWERS_LOST)) {
+                close(link);
+                link.inbound = guard(to).connect(from.id, claim);
+                link.open = true;
+                caller.onAcceptedBy(to.id);
+            }
+            return;
+        }
+        if (ruling instanceof Ruling.Refused(var cause, _, _)) {
+            world.coverage().count("hello refused: " + cause);
+            if (!mayBeRefused.test(from.number) && !from.corrupted) {
+                world.oracle()
+                        .report(
+                                "B2",
+                                "%s refused %s as %s, but it runs on its own disk"
+                                        .formatted(to.id, from.id, cause));
+            }
+        }
+        if (!choice.happens(ANSWERS_LOST)) {
+            answer(from, to, ruling);
+        }
+    }
+
+    private void answer(SimHost<?> from, SimHost<?> to, Ruling ruling) {
+        BootGuard caller = guard(from);
+        if (Boolean.TRUE.equals(write(from, () -> caller.onRuling(ruling)))) {
+            world.trace(from.id, "takes from", to.id, ruling);
+        }
+        Member<?> member = from.member();
+        if (member != null
+                && ruling instanceof Ruling.Refused refused
+                && caller.mustStop(refused)) {
+            member.receiver().incarnationRefused(to.id);
+        }
+    }
+
+    /** Calls a guard that may write. Returns null if the host went down meanwhile. */
+    private <T> @Nullable T write(SimHost<?> host, Supplier<T> call) {
+        boolean interrupted = choice.happens(WRITES_INTERRUPTED);
+        host.diskFaults.beginRecovery(interrupted ? choice.below(WRITE_OPERATIONS) : -1);
+        host.crashPoints.beginAgentRun();
+        try {
+            return call.get();
+        } catch (DiskFaultModel.SimulatedCrash | UncheckedIOException _) {
+            world.coverage().count("write of the boots cut off");
+            host.diskFaults.clearFaulted();
+            host.crashAndRestart(choice.happens(0.5), world.setup().core().heartbeat());
+            return null;
+        } finally {
+            host.diskFaults.endRecovery();
+        }
+    }
+}
