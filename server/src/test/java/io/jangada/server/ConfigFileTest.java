@@ -94,7 +94,7 @@ final class ConfigFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1.048576e+07, 4000000",
+        "1.048576e+07, 10485760",
         "1.048576e+06, 1048576",
         "1024.0, 1024",
         "0x400, 1024",

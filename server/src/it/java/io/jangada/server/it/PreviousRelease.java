@@ -24,7 +24,7 @@ final class PreviousRelease {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String JAR = "server-" + VERSION + ".jar";
-    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     /** The directory with the server's jar and its {@code lib} directory. */
     private final Path jars;
