@@ -73,6 +73,10 @@ final class EtcdAuthDecoder {
         Role role = EtcdRecords.parse(Role.parser(), entry.value(), "a role");
         SortedMap<Span, Permission> permissions = new TreeMap<>(BY_SPAN);
         for (io.jangada.api.authpb.Permission granted : role.getKeyPermissionList()) {
+            if (granted.getKey().isEmpty()) {
+                // It grants nothing in etcd, which sorts the empty key last. Here it sorts first.
+                continue;
+            }
             Span span =
                     new Span(
                             EtcdRecords.key(granted.getKey()),

@@ -187,6 +187,18 @@ final class EtcdSnapshotFileTest {
         assertThat(auth.users().values()).extracting(AuthStore.User::hash).containsExactly("");
     }
 
+    /** Older releases of etcd store such a permission, but it matches no key there. */
+    @Test
+    void permissionFromTheEmptyKeyGrantsNothing() throws IOException {
+        Role.Builder role = Role.newBuilder().setName(ByteString.copyFromUtf8("r"));
+        role.addKeyPermissionBuilder().setRangeEnd(ByteString.copyFrom(new byte[1]));
+        role.addKeyPermissionBuilder().setKey(ByteString.copyFromUtf8("k"));
+        AuthStore.State auth =
+                read(file().record("authRoles", "r", role.build().toByteArray())).state().auth();
+        assertThat(auth.permissions().get("r"))
+                .containsExactly(new Permission(Span.of(Key.of("k")), Permission.Type.READ));
+    }
+
     @Test
     void refusesHistoryThatNoStoreCouldHave() {
         assertRefused(file().create(3, 0, "a"), "the changes before revision 3.0 are missing");
