@@ -134,10 +134,10 @@ public final class Assembly {
         if (version.isTombstone()) {
             return version.modRevision() == compactRevision && isTombstone(version);
         }
-        return isCreation(version)
-                || (version.version() > 1
-                        && version.createRevision() >= FIRST_WRITE_REVISION
-                        && version.createRevision() <= version.modRevision());
+        // etcd's migration from its v2 store gives version 1 also to a key that was modified.
+        return version.version() >= 1
+                && version.createRevision() >= FIRST_WRITE_REVISION
+                && version.createRevision() <= version.modRevision();
     }
 
     private static boolean isTombstone(KeyValue version) {

@@ -90,7 +90,8 @@ class AssemblyTest {
         assertRejected("first version of a key", 2, -1, live("a", 2, 2, 2));
         assertRejected("first version of a key", 2, 2, live("a", 1, 2, 2));
         assertRejected("first version of a key", 2, 2, live("a", 3, 2, 2));
-        assertRejected("first version of a key", 3, 3, live("a", 2, 3, 1));
+        assertRejected("first version of a key", 3, 2, live("a", 2, 3, 1));
+        assertThat(assemble(3, 3, live("a", 2, 3, 1)).keys()).isEqualTo(1);
         assertRejected("first version of a key", 2, 2, live("a", 2, 2, -1));
     }
 

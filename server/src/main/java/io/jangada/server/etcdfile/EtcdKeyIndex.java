@@ -153,20 +153,21 @@ final class EtcdKeyIndex {
         return history == null || history.newest != version;
     }
 
-    private static KeyValue withoutValue(
-            Key key, RevisionKey at, io.jangada.api.mvccpb.KeyValue stored) {
+    private KeyValue withoutValue(Key key, RevisionKey at, io.jangada.api.mvccpb.KeyValue stored) {
         long revision = at.revision();
         if (at.tombstone()) {
             return KeyValue.tombstone(key, revision);
         }
         long created = stored.getCreateRevision();
         long version = stored.getVersion();
+        // "etcdctl migrate" gives version 1 to every key of the v2 store, also to a modified one.
+        boolean isCreation = version == 1 && revision > compactRevision;
         check(
                 stored.getModRevision() == revision
                         && created >= FIRST_WRITE_REVISION
                         && version >= 1
                         && version <= REVISION_MAX
-                        && (version == 1 ? created == revision : created <= revision),
+                        && (isCreation ? created == revision : created <= revision),
                 "a version has invalid revisions or an invalid number");
         return new KeyValue(key, created, revision, version, Value.EMPTY, stored.getLease());
     }

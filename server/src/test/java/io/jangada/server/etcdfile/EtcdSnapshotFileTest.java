@@ -200,6 +200,18 @@ final class EtcdSnapshotFileTest {
     }
 
     @Test
+    void keepsKeyThatWasMigratedFromTheV2Store() throws IOException {
+        EtcdFileBuilder file =
+                file().compaction("finishedCompactRev", 20)
+                        .put(0, version("a", 4, 9, 1))
+                        .put(0, version("a", 4, 21, 2));
+        assertThat(versions(restore(file))).containsExactly("a@9", "a@21");
+        assertRefused(
+                file().create(2, 0, "a").put(0, version("b", 2, 3, 1)),
+                "a version has invalid revisions");
+    }
+
+    @Test
     void refusesHistoryThatNoStoreCouldHave() {
         assertRefused(file().create(3, 0, "a"), "the changes before revision 3.0 are missing");
         assertRefused(
