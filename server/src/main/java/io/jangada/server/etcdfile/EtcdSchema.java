@@ -58,7 +58,8 @@ public final class EtcdSchema {
     /** The size of the SHA-256 that follows the database in a snapshot. */
     public static final int HASH_BYTES = 32;
 
-    private static final int SECTOR_BYTES = 512;
+    /** The size of a database is a multiple of this. */
+    static final int SECTOR_BYTES = 512;
 
     private EtcdSchema() {}
 

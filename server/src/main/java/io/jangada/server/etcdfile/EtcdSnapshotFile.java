@@ -104,6 +104,9 @@ public final class EtcdSnapshotFile implements RestoreSource {
                                     + " the flag")
                             .formatted(file, size));
         }
+        if (!hasHash && hashCheck == HashCheck.IF_PRESENT && size % EtcdSchema.SECTOR_BYTES != 0) {
+            throw reader.damaged(size, "the file is truncated, or has extra bytes at its end");
+        }
         long end = hasHash ? size - EtcdSchema.HASH_BYTES : size;
         MessageDigest digest = Sha256.newDigest();
         for (long offset = 0; offset < end; offset += HASH_CHUNK_BYTES) {

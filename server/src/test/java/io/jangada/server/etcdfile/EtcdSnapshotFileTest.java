@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Rare and invalid states of etcd's database. {@code EtcdMigrationTest} has the usual ones. */
@@ -209,6 +210,18 @@ final class EtcdSnapshotFileTest {
         assertRefused(
                 file().create(2, 0, "a").put(0, version("b", 2, 3, 1)),
                 "a version has invalid revisions");
+    }
+
+    @Test
+    void refusesTruncatedHashWhereTheHashIsOptional() throws IOException {
+        byte[] whole = Files.readAllBytes(SAMPLE);
+        Path file = Files.write(folder.resolve("db"), Arrays.copyOf(whole, whole.length - 1));
+        assertThatThrownBy(() -> EtcdSnapshotFile.read(file, HashCheck.IF_PRESENT, _ -> {}))
+                .isInstanceOf(DamagedFileException.class)
+                .hasMessageContaining("77855: the file is truncated");
+        Files.write(file, Arrays.copyOf(whole, whole.length - EtcdSchema.HASH_BYTES));
+        assertThat(EtcdSnapshotFile.read(file, HashCheck.IF_PRESENT, _ -> {}).revision())
+                .isEqualTo(read(SAMPLE).revision());
     }
 
     @Test
