@@ -26,14 +26,6 @@ final class ReleasedApiTest {
                             + "|seed\\.(Draw|Family|Scene)|check\\.Violation|chance\\.Choice"
                             + "|disk\\.SimDisk)(\\$.*)?");
 
-    /**
-     * A new field of a protobuf message adds getters to a generated interface, which only the
-     * generated message and its builder implement.
-     */
-    private static final Pattern NEW_PROTOBUF_FIELD =
-            Pattern.compile(
-                    ".*\\.(Hello|StatusResponse)OrBuilder\\.\\w+: METHOD_ADDED_TO_INTERFACE");
-
     @TempDir private Path folder;
 
     @Test
@@ -49,7 +41,7 @@ final class ReleasedApiTest {
                         current,
                         ReleasedApiTest::isPromised);
 
-        assertThat(breaks).filteredOn(NEW_PROTOBUF_FIELD.asMatchPredicate().negate()).isEmpty();
+        assertThat(breaks).isEmpty();
     }
 
     private static boolean isPromised(String type) {

@@ -14,9 +14,9 @@ import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.wire.BootRuling;
-import io.jangada.transport.wire.Boots;
-import io.jangada.transport.wire.Hello;
+import io.jangada.transport.internal.wire.BootRuling;
+import io.jangada.transport.internal.wire.Boots;
+import io.jangada.transport.internal.wire.Hello;
 
 import org.jspecify.annotations.Nullable;
 

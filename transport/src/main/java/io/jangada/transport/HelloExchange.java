@@ -16,7 +16,7 @@ import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.wire.Hello;
+import io.jangada.transport.internal.wire.Hello;
 import io.jangada.transport.wire.MembersReply;
 
 import org.jspecify.annotations.Nullable;

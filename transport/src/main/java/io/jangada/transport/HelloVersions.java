@@ -3,7 +3,7 @@ package io.jangada.transport;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.VersionSupport;
-import io.jangada.transport.wire.Hello;
+import io.jangada.transport.internal.wire.Hello;
 
 import org.jspecify.annotations.Nullable;
 

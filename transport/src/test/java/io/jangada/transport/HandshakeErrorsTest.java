@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
 import io.jangada.node.PeerHandshake;
-import io.jangada.transport.wire.Hello;
+import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Metadata;
 import io.jangada.fuzz.Fuzz;
 import io.jangada.node.VersionSupport;
-import io.jangada.transport.wire.Hello;
+import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

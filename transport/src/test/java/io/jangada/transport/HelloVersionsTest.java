@@ -8,7 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Metadata;
 import io.jangada.node.VersionSupport;
-import io.jangada.transport.wire.Hello;
+import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
