@@ -40,7 +40,7 @@ final class EtcdContents {
     private final BboltReader reader;
     private final EtcdKeyIndex keys;
     private final EtcdAuthDecoder auth = new EtcdAuthDecoder();
-    private final SortedMap<Long, io.jangada.api.leasepb.Lease> leases = new TreeMap<>();
+    private final SortedMap<Long, io.jangada.api.internal.leasepb.Lease> leases = new TreeMap<>();
     private final Set<AlarmType> alarms = EnumSet.noneOf(AlarmType.class);
     private final List<String> missingBuckets = new ArrayList<>(REQUIRED_BUCKETS);
     private final CRC32C hash = new CRC32C();
@@ -129,8 +129,9 @@ final class EtcdContents {
     }
 
     private void addLease(Entry entry) {
-        io.jangada.api.leasepb.Lease lease =
-                EtcdRecords.parse(io.jangada.api.leasepb.Lease.parser(), entry.value(), "a lease");
+        io.jangada.api.internal.leasepb.Lease lease =
+                EtcdRecords.parse(
+                        io.jangada.api.internal.leasepb.Lease.parser(), entry.value(), "a lease");
         long id = EtcdRecords.number(entry.key(), "the ID of a lease");
         check(id != 0 && id == lease.getID(), "a lease is under another ID");
         leases.put(id, lease);
@@ -151,7 +152,7 @@ final class EtcdContents {
                 keys.eventOrders());
     }
 
-    private long remainingSeconds(io.jangada.api.leasepb.Lease lease, long ttl) {
+    private long remainingSeconds(io.jangada.api.internal.leasepb.Lease lease, long ttl) {
         if (isJangadaBackup() && lease.hasJangadaRemainingTtl()) {
             return Math.clamp(lease.getJangadaRemainingTtl(), 0, ttl);
         }

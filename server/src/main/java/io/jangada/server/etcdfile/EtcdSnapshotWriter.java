@@ -121,7 +121,9 @@ public final class EtcdSnapshotWriter {
      */
     private static Entry lease(Lease lease) {
         var record =
-                io.jangada.api.leasepb.Lease.newBuilder().setID(lease.id()).setTTL(lease.ttl());
+                io.jangada.api.internal.leasepb.Lease.newBuilder()
+                        .setID(lease.id())
+                        .setTTL(lease.ttl());
         if (lease.remaining() < lease.ttl()) {
             record.setJangadaRemainingTtl(lease.remaining());
         }

@@ -2,7 +2,7 @@ package io.jangada.server.etcdfile;
 
 import com.google.protobuf.ByteString;
 
-import io.jangada.api.leasepb.Lease;
+import io.jangada.api.internal.leasepb.Lease;
 import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.server.bbolt.BboltWriter;
 

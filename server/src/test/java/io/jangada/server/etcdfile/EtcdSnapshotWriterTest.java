@@ -154,7 +154,7 @@ final class EtcdSnapshotWriterTest {
                     EtcdSchema.LEASE_BUCKET::equals,
                     (_, entry) ->
                             forEtcd.add(
-                                    io.jangada.api.leasepb.Lease.parseFrom(entry.value())
+                                    io.jangada.api.internal.leasepb.Lease.parseFrom(entry.value())
                                             .getRemainingTTL()));
         }
         assertThat(forEtcd).containsExactly(0L, 0L);
