@@ -104,7 +104,9 @@ public final class BootGuard {
         BootState stored = BootState.decode(body);
         if (stored.clusterId() != clusterId) {
             // The operator has forced a new cluster, whose history is whatever this directory has.
-            return BootState.initial(clusterId, stored.history().next(bootId));
+            // Its old configurations still name the re-admission, and new members replay them.
+            return BootState.initial(clusterId, stored.history().next(bootId))
+                    .asReadmitted(stored.readmission(), LogPosition.START);
         }
         // Restarts of a refused directory must not push the evidence out of its history.
         return stored.refused() ? stored : stored.withNextBoot(bootId);

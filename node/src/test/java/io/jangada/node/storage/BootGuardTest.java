@@ -130,6 +130,24 @@ final class BootGuardTest {
     }
 
     @Test
+    void newMemberOfAForcedClusterAcceptsAFounderThatWasOnceReadmitted() throws IOException {
+        MemoryDisk older = olderCopy();
+        BootGuard member = boot(older);
+        assertRefused(member, Cause.ROLLED_BACK);
+        Members readmitted = appendReadmission();
+        peer.updateCommitted(readmitted, COMMITTED);
+        assertThat(hello(member)).isInstanceOf(Ruling.Readmitted.class);
+
+        BootGuard founder = open(older, CLUSTER + 1, MEMBER, INCARNATION);
+        peer = open(new MemoryDisk(), CLUSTER + 1, new ServerId(4), 0x44);
+        peer.updateLatest(readmitted); // from the founder's snapshot
+        peer.updateCommitted(readmitted, COMMITTED);
+
+        assertAccepted(founder);
+        assertThat(founder.catchUpPosition()).isEqualTo(LogPosition.START);
+    }
+
+    @Test
     void readmissionFencesAtOnceAndAdmitsOnlyWhenCommitted() throws IOException {
         MemoryDisk older = olderCopy();
         BootGuard member = boot(older);
