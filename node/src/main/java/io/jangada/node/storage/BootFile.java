@@ -16,6 +16,11 @@ public final class BootFile {
     /** The file's name. */
     public static final String FILE = "boots";
 
+    /** Where the body has the catch-up index, the catch-up term and the flag "refused". */
+    private static final int RESTRICTIONS_OFFSET = 2 * Long.BYTES;
+
+    private static final int RESTRICTIONS_BYTES = 2 * Long.BYTES + 1;
+
     private final Disk disk;
     private final StorageId storageId;
     private final @Nullable MetadataBlock stored;
@@ -54,6 +59,24 @@ public final class BootFile {
         // A file that survived the deletion of all others describes the previous directory.
         boolean own = best.incarnation() == identity.incarnation();
         return new BootFile(disk, storageId, own ? best : null);
+    }
+
+    /**
+     * Clears what keeps the member from voting, or deletes the file if it is unreadable. The
+     * re-admission number stays, because a member that is added later refuses a lower one.
+     */
+    static void liftRestrictions(Disk disk, Identity identity) throws IOException {
+        BootFile file;
+        try {
+            file = open(disk, identity);
+        } catch (IOException _) {
+            disk.delete(FILE);
+            return;
+        }
+        ByteBuffer body = file.body();
+        if (body != null) {
+            file.write(body.put(RESTRICTIONS_OFFSET, new byte[RESTRICTIONS_BYTES]));
+        }
     }
 
     /** The contents at the time of {@link #open}; null if there were none. */

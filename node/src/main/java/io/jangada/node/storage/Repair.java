@@ -175,7 +175,7 @@ public final class Repair {
     private void carryOut() throws IOException {
         if (alone && files.contains(BootFile.FILE)) {
             // It may demand a discarded entry before the member votes, and no peer can send that.
-            disk.delete(BootFile.FILE);
+            BootFile.liftRestrictions(disk, reader.identity().content().identity());
         }
         String prefix = DISCARDED_PREFIX + nextRepairNumber() + "-" + repairTag(reader);
         WalSegmentScan last = segmentToRebuild();

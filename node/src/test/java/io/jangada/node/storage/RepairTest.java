@@ -2,6 +2,12 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.boot.Readmission;
+import io.jangada.node.boot.Ruling;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,7 +67,27 @@ final class RepairTest {
     }
 
     @Test
-    void repairOfASoleMemberForgetsWhatItsBootsDemand() throws IOException {
+    void repairOfASoleMemberKeepsItsReadmissionButNotWhatItDemands() throws IOException {
+        MemoryDisk disk = directory(false);
+        BootGuard before = BootGuard.open(disk, JournalHarness.IDENTITY, () -> 1, () -> 0);
+        BootClaim claim = before.claim();
+        Readmission readmission =
+                new Readmission(3, claim.incarnation(), claim.history().latest(), false);
+        assertThat(before.onRuling(new Ruling.Readmitted(readmission, new LogPosition(90, 2))))
+                .isTrue();
+        assertThat(before.markRefused()).isTrue();
+        disk.replace(VoteFile.FILE, new byte[DualCopyFile.BYTES]);
+
+        assertThat(repair(disk).damages()).isNotEmpty();
+
+        BootGuard after = BootGuard.open(disk, JournalHarness.IDENTITY, () -> 2, () -> 0);
+        assertThat(after.claim().readmission()).isEqualTo(3);
+        assertThat(after.catchUpPosition()).isEqualTo(LogPosition.START);
+        assertThat(after.isRefused()).isFalse();
+    }
+
+    @Test
+    void repairOfASoleMemberDeletesUnreadableBoots() throws IOException {
         MemoryDisk disk = directory(false);
         disk.create(BootFile.FILE, DualCopyFile.BYTES);
         disk.replace(VoteFile.FILE, new byte[DualCopyFile.BYTES]);
