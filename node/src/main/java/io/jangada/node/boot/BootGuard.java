@@ -65,6 +65,8 @@ public final class BootGuard {
     private volatile boolean soleVoter;
     private volatile boolean emptyLog;
     private volatile boolean leads;
+    private volatile boolean voter;
+    private volatile boolean leaderKnown;
 
     private BootGuard(
             Identity identity,
@@ -242,8 +244,19 @@ public final class BootGuard {
         // A higher number is believed, or a member that missed the change could refuse its leader.
         boolean readmitted = claim.readmission() > acceptedReadmission(peer);
         long incarnation = known == null ? knownIncarnation : known.incarnation();
-        if (!readmitted && incarnation != 0 && incarnation != claim.incarnation()) {
+        boolean otherIncarnation = incarnation != 0 && incarnation != claim.incarnation();
+        if (!readmitted && otherIncarnation) {
             return refuse(Ruling.Cause.OTHER_INCARNATION, claim);
+        }
+        // The number may be from an earlier cluster. If it is from this one, the leader sends the
+        // change, or is outdated and this voter soon loses it.
+        if (otherIncarnation
+                && voter
+                && leaderKnown
+                && claim.readmission() > readmissionInEffect(peer)) {
+            return new Ruling.Deferred(
+                    "this member has another data directory, with a re-admission that the cluster"
+                            + " does not know; if it is from an earlier cluster, empty it");
         }
         if (!readmitted && known != null && claim.history().contradicts(known.boot())) {
             return refuse(Ruling.Cause.ROLLED_BACK, claim);
@@ -398,6 +411,7 @@ public final class BootGuard {
     /** Takes the configuration in effect, before any message that depends on it is handled. */
     public void updateLatest(Members members) {
         latest = Readmissions.of(members);
+        voter = members.voters().contains(identity.memberId());
         soleVoter = !members.isJoint() && members.voters().equals(Set.of(identity.memberId()));
         if (!members.voters().isEmpty()) {
             refusedPeers.keySet().retainAll(members.all());
@@ -413,5 +427,10 @@ public final class BootGuard {
     public void updateStatus(boolean emptyLog, boolean leads) {
         this.emptyLog = emptyLog;
         this.leads = leads;
+    }
+
+    /** Takes whether this member leads or follows a leader. */
+    public void updateLeaderKnown(boolean known) {
+        leaderKnown = known;
     }
 }

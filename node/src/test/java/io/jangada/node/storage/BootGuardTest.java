@@ -3,6 +3,7 @@ package io.jangada.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.BootHistory;
 import io.jangada.node.boot.LogPosition;
@@ -178,6 +179,21 @@ final class BootGuardTest {
         peer = open(absent, CLUSTER, PEER, 0x22);
         assertAccepted(member);
         assertRefused(boot(disk), Cause.REPLACED);
+    }
+
+    @Test
+    void believesAnUnknownReadmissionOfAnotherIncarnationOnlyWithoutALeader() throws IOException {
+        assertAccepted(boot(disk));
+        BootHistory history =
+                open(new MemoryDisk(), CLUSTER, MEMBER, INCARNATION + 1).claim().history();
+        BootClaim foreign = new BootClaim(INCARNATION + 1, history, 1, false, false, false);
+
+        peer.updateLeaderKnown(true);
+        assertThat(peer.judge(MEMBER, foreign, 0, true)).isInstanceOf(Ruling.Deferred.class);
+        assertAccepted(boot(disk));
+
+        peer.updateLeaderKnown(false);
+        assertThat(peer.judge(MEMBER, foreign, 0, true)).isInstanceOf(Ruling.Accepted.class);
     }
 
     @Test

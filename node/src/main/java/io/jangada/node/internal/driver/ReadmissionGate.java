@@ -140,6 +140,7 @@ final class ReadmissionGate {
             return;
         }
         guard.updateStatus(status.lastLogIndex() == 0, status.role() == Standing.LEADER);
+        guard.updateLeaderKnown(status.leader() != null);
         long index = status.commitIndex();
         if (index >= status.snapshotIndex()) { // otherwise the snapshot is lost
             Members members = raft.members(index);
