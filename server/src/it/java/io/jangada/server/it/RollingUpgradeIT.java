@@ -11,6 +11,7 @@ import io.jangada.server.etcd.state.Version;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Upgrades three members of the real previous release one at a time, under load. One goes back, the
@@ -47,6 +49,7 @@ final class RollingUpgradeIT {
     }
 
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     @SuppressWarnings("SystemOut")
     void upgradesUnderLoadAndGoesBackUntilTheVersionRises() throws Exception {
         try {
