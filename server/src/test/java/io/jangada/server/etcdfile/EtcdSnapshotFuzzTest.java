@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Mutates a snapshot of etcd. Its hash is skipped, so that the mutations reach the decoders. */
-@Tag("fuzz")
 final class EtcdSnapshotFuzzTest {
     private static final Path SAMPLE = Path.of("src/test/resources/etcd/etcd-3.6.14.db");
 
@@ -28,6 +27,12 @@ final class EtcdSnapshotFuzzTest {
     @TempDir private Path folder;
 
     @Test
+    void unmutatedSampleLoadsWithoutItsHashBeingChecked() throws IOException {
+        assertThat(RestoredDatabase.of(verify(SAMPLE)).store().keys()).isPositive();
+    }
+
+    @Test
+    @Tag("fuzz")
     void fileIsRefusedWithAnOffsetOrGivesAStoreThatLoads() throws IOException {
         byte[] valid = Files.readAllBytes(SAMPLE);
         RestoredDatabase.of(EtcdSnapshotFile.read(SAMPLE, HashCheck.REQUIRED, _ -> {}));
