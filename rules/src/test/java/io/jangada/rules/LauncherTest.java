@@ -467,6 +467,11 @@ final class LauncherTest {
         assertThat(runPackaged("java-home").out()).isEqualTo(home + "/runtime\n");
     }
 
+    @Test
+    void helpNamesTheCommandThatReadmitsAMember() throws Exception {
+        assertThat(run("help").out()).containsPattern("\n  member list .* readmit");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"bench", "example", "sim", "explore", "scoreboard", "dist"})
     void packageNeitherListsNorRunsDevelopmentCommand(String command) throws Exception {
