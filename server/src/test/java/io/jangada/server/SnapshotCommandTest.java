@@ -494,6 +494,16 @@ final class SnapshotCommandTest {
         assertThat(restore(backup, "b", 1).err()).contains("not empty or could not be read");
     }
 
+    @Test
+    void reportsADirectoryThatCannotBeCreated() throws Exception {
+        Files.writeString(folder.resolve("a"), "a file");
+        BackupRestorer restore =
+                new BackupRestorer(config("a/data"), BackupFile.read(backup, true, _ -> {}), 0);
+        assertThatThrownBy(() -> restore.run(_ -> {}))
+                .isInstanceOf(StartupException.class)
+                .hasMessageStartingWith("cannot create data directory " + folder.resolve("a/data"));
+    }
+
     /** Wherever the restore is interrupted, the next start recognizes it as unfinished. */
     @Test
     void serverRejectsAnUnfinishedRestore() throws Exception {

@@ -66,9 +66,13 @@ public record BackupRestorer(
         checkEmpty(directory);
         ClusterBootstrap bootstrap =
                 ClusterBootstrap.ofInitialMember(cluster, name, restoreDigest());
+        Path absolute = directory.toAbsolutePath();
         try {
-            Path absolute = directory.toAbsolutePath();
             FileDisk.create(absolute);
+        } catch (IOException failed) {
+            throw new StartupException("cannot create data directory " + directory, failed);
+        }
+        try {
             // A server refuses the directory until this marker is deleted below.
             Path restoring = absolute.resolve(DataDirectory.RESTORING);
             DurableText.write(restoring, "of " + backup.file() + "\n");
