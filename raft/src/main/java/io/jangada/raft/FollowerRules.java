@@ -209,7 +209,8 @@ final class FollowerRules {
 
     void onHeartbeat(ServerId from, Message.Heartbeat message) {
         if (!state.observeTerm(message)) {
-            state.send(from, new Message.HeartbeatReply(state.currentTerm(), message.round(), 0));
+            // The sender may lead the current term too, where its old round has another meaning.
+            state.send(from, new Message.HeartbeatReply(state.currentTerm(), 0, 0));
             return;
         }
         Follower follower = acceptLeader(from);

@@ -90,7 +90,7 @@ public sealed interface Message {
     /**
      * The response to a {@link Heartbeat}.
      *
-     * @param round the round of that heartbeat
+     * @param round the round of that heartbeat; 0 if it was of an earlier term
      * @param matchIndex the highest index that matches the leader's log and is durable at the
      *     sender
      */

@@ -83,6 +83,21 @@ class ReadPaperTest {
         assertThat(leader.outputs(Output.ReadReady.class)).hasSize(1);
     }
 
+    /** Rounds restart in each term, and the sender of the old heartbeat may lead again. */
+    @Test
+    void aLateRejectionOfAHeartbeatOfAnEarlierTermConfirmsNoRead() {
+        TestServer leader = read(TestServer.of(3, 1).leadAndCommit(), 7);
+        long round = round(leader, S2);
+        TestServer follower = TestServer.of(3, leader.term());
+
+        follower.receive(S2, new Heartbeat(leader.term() - 1, 0, 0, round));
+        HeartbeatReply rejection = follower.last(S2, HeartbeatReply.class);
+        leader.receive(S2, rejection);
+
+        assertThat(rejection.term()).isEqualTo(leader.term());
+        assertThat(leader.outputs(Output.ReadReady.class)).isEmpty();
+    }
+
     @Test
     void aReadThatArrivesDuringARoundIsNotConfirmedByThatRound() {
         TestServer leader = read(TestServer.of(3).leadAndCommit(), 7);
