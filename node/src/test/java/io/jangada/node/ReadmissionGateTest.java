@@ -10,6 +10,7 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
 import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Message;
+import io.jangada.raft.Status;
 
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,20 @@ final class ReadmissionGateTest {
     }
 
     @Test
+    void refusedMemberTakesNoEntries() {
+        VirtualMember follower = restartGuarded(world, world.follower());
+        world.run(SECOND);
+        long lastIndex = follower.member.status().lastLogIndex();
+        assertThat(guard(follower).markRefused()).isTrue();
+
+        var added = world.leader().add(1);
+        world.run(SECOND);
+
+        assertThat(added.getNow(null)).isInstanceOf(Outcome.Applied.class);
+        assertThat(follower.member.status().lastLogIndex()).isEqualTo(lastIndex);
+    }
+
+    @Test
     void readmittedMemberIgnoresALeaderFromBeforeItsReadmission() {
         long term = world.leader().member.status().currentTerm();
         VirtualMember follower = restartGuarded(world, world.follower());
@@ -76,6 +91,71 @@ final class ReadmissionGateTest {
         world.run(SECOND);
 
         assertThat(follower.member.status().leader()).isNull();
+    }
+
+    @Test
+    void entryOfAnotherTermAtTheCatchUpIndexDoesNotCount() {
+        world.until(world.leader().add(1)::isDone);
+        world.run(SECOND);
+        Status leader = world.leader().member.status();
+        VirtualMember follower = restartGuarded(world, world.follower());
+        readmit(follower, new LogPosition(leader.lastLogIndex(), leader.currentTerm() + 1));
+
+        world.run(SECOND);
+
+        assertThat(follower.member.status().lastLogIndex()).isEqualTo(leader.lastLogIndex());
+        assertThat(follower.member.status().leader()).isNull();
+    }
+
+    @Test
+    void readmittedMemberDoesNotVoteBeforeItHasCaughtUp() {
+        VirtualMember leader = world.leader();
+        VirtualMember follower = restartGuarded(world, world.follower());
+        readmit(follower, new LogPosition(100, leader.member.status().currentTerm()));
+
+        world.partitioned.add(leader.id);
+        world.run(5 * SECOND);
+
+        assertThat(world.all()).noneMatch(VirtualMember::isLeader);
+    }
+
+    @Test
+    void readmittedMemberGetsTheEntriesThatItHadAcknowledged() {
+        world.all().forEach(member -> restartGuarded(world, member));
+        VirtualMember leader = world.leader();
+        world.until(leader.add(1)::isDone);
+        world.run(SECOND);
+        Status before = leader.member.status();
+        VirtualMember wiped = world.join((int) world.follower().id.value());
+        readmit(wiped, new LogPosition(before.lastLogIndex(), before.currentTerm()));
+
+        world.run(SECOND); // The heartbeats carry the matchIndex of the old directory.
+        assertThat(wiped.fatal).isEmpty();
+
+        Message rejection =
+                new Message.AppendRejected(before.currentTerm(), before.lastLogIndex(), 0, 0);
+        leader.member.receiver().receive(wiped.id, List.of(new Frame(1, rejection, List.of())));
+        world.run(SECOND);
+
+        assertThat(wiped.counter.sum).isEqualTo(1);
+        assertThat(leader.member.status().currentTerm()).isEqualTo(before.currentTerm());
+    }
+
+    @Test
+    void followerDefersAnUnknownReadmissionUntilItLosesItsLeader() {
+        VirtualMember leader = world.leader();
+        VirtualMember follower = restartGuarded(world, world.follower());
+        BootClaim foreign =
+                new BootClaim(2, guard(follower).claim().history(), 1, false, false, false);
+
+        world.run(SECOND);
+        assertThat(guard(follower).judge(leader.id, foreign, 1, true))
+                .isInstanceOf(Ruling.Deferred.class);
+
+        world.partitioned.add(follower.id);
+        world.run(SECOND);
+        assertThat(guard(follower).judge(leader.id, foreign, 1, true))
+                .isInstanceOf(Ruling.Accepted.class);
     }
 
     @Test

@@ -197,6 +197,19 @@ final class BootGuardTest {
     }
 
     @Test
+    void nonVoterBelievesAnUnknownReadmissionEvenWithALeader() throws IOException {
+        assertAccepted(boot(disk));
+        BootHistory history =
+                open(new MemoryDisk(), CLUSTER, MEMBER, INCARNATION + 1).claim().history();
+        BootClaim foreign = new BootClaim(INCARNATION + 1, history, 1, false, false, false);
+
+        peer.updateLatest(Members.of(MEMBER, new ServerId(3)));
+        peer.updateLeaderKnown(true);
+
+        assertThat(peer.judge(MEMBER, foreign, 0, true)).isInstanceOf(Ruling.Accepted.class);
+    }
+
+    @Test
     void readmissionOfAnOriginalDoesNotCoverItsClone() throws IOException {
         BootGuard original = boot(disk);
         BootGuard clone = boot(copyOf(disk));

@@ -87,6 +87,22 @@ final class RepairTest {
     }
 
     @Test
+    void repairOfAMemberWithPeersKeepsItsRefusal() throws IOException {
+        MemoryDisk disk = directory(false);
+        assertThat(BootGuard.open(disk, JournalHarness.IDENTITY, () -> 1, () -> 0).markRefused())
+                .isTrue();
+        corruptEntry(disk, 9);
+
+        try (disk) {
+            assertThat(Repair.carryOut(disk, JournalHarness.IDENTITY, false).kept()).isEqualTo(8);
+        }
+
+        assertThat(disk.list()).anyMatch(name -> name.startsWith("cut-1-"));
+        assertThat(BootGuard.open(disk, JournalHarness.IDENTITY, () -> 2, () -> 0).isRefused())
+                .isTrue();
+    }
+
+    @Test
     void repairOfASoleMemberDeletesUnreadableBoots() throws IOException {
         MemoryDisk disk = directory(false);
         disk.create(BootFile.FILE, DualCopyFile.BYTES);

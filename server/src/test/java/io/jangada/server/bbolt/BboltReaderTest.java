@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +104,35 @@ final class BboltReaderTest {
             bytes.put(page * PAGE + at + i, (byte) (value >> (Byte.SIZE * i)));
         }
         assertRefused(bytes.array(), page * PAGE + errorAt, what);
+    }
+
+    /** The root is a leaf with one bucket of zeros, and overflows to the end of a sparse file. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # key size | value size | offset of the error in the page | error
+                    32769 | 16        | 16 | an element has an invalid key size or value size
+                    1     | 268435457 | 16 | a value has 268435457 bytes, and the limit is 268435456
+                    1     | 31        | 33 | a bucket's header is corrupt
+                    """)
+    void refusesInvalidSizeThatFitsItsPage(int keyBytes, int valueBytes, int errorAt, String what)
+            throws IOException {
+        int overflow = (keyBytes + valueBytes) / PAGE + 1;
+        int pages = 3 + overflow;
+        setMeta(0, BboltFormat.META_ROOT_OFFSET, 2);
+        setMeta(0, BboltFormat.META_PAGE_COUNT_OFFSET, pages);
+        bytes.position(2 * PAGE).putLong(2).putShort(BboltFormat.LEAF_PAGE);
+        bytes.putShort((short) 1).putInt(overflow);
+        bytes.putInt(BboltFormat.BUCKET_ELEMENT).putInt(16).putInt(keyBytes).putInt(valueBytes);
+        Path file = write(Arrays.copyOf(bytes.array(), bytes.position()));
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength((long) pages * PAGE);
+        }
+        assertThatThrownBy(() -> countRecords(file))
+                .isInstanceOf(DamagedFileException.class)
+                .hasMessageStartingWith(file + " at " + (2 * PAGE + errorAt) + ": " + what);
     }
 
     @Test
