@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The order of events for a reader that is under way when past revisions are sorted by key. */
+/** The order of events for a reader that is mid-revision when past revisions are sorted by key. */
 final class EventCursorTest {
     private final Store store = new Store();
 

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * The ids of the last {@value #IDS_MAX} members that left the configuration. Immutable.
  *
  * <p>It also holds the ids of the current members, because a member that joins and replays the log
- * does not know the initial configuration, and so could not tell whom the first change removes.
+ * does not know the initial configuration, and so could not tell which id a first change removes.
  */
 public final class RemovedMembers {
     static final int IDS_MAX = 16_384;

@@ -90,7 +90,7 @@ final class ReadmissionGate {
                             Message.TimeoutNow _ ->
                             false;
                     case Message.FetchSnapshot _, Message.SnapshotChunk _ -> true;
-                    // This member has forgotten its term, and so its promise to ignore old leaders.
+                    // This member has lost its term, and so its promise to ignore old leaders.
                     default -> message.term() >= guard.catchUpPosition().term();
                 };
     }
