@@ -24,6 +24,8 @@
     <module>api</module>
     <module>tls</module>
     <module>transport</module>
+    <module>embedded</module>
+    <module>micrometer</module>
     <module>examples</module>
     <module>client</module>
     <module>server</module>
@@ -95,6 +97,8 @@
       <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>micrometer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
@@ -346,7 +350,7 @@
             <version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
-              <excludeArtifactId>examples,bench,sim,mutants,rules</excludeArtifactId>
+              <excludeArtifactId>embedded,micrometer,examples,bench,sim,mutants,rules</excludeArtifactId>
               <includeProvidedScope>false</includeProvidedScope>
               <includeLicenseText>true</includeLicenseText>
               <outputFormat>json</outputFormat>

@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.jangada</groupId>
+    <artifactId>jangada</artifactId>
+    <version>0.5.0</version>
+  </parent>
+  <artifactId>embedded</artifactId>
+  <name>Jangada embedded</name>
+  <description>A Raft member for applications: storage, network and TLS behind one builder.</description>
+  <properties>
+    <skipTests>${skip.adapters}</skipTests>
+    <test.tier>1</test.tier>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>
+  </dependencies>
+</project>
