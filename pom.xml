@@ -36,7 +36,9 @@
   </modules>
 
   <properties>
+    <!-- The libraries lower the release to 21. Their tests may use Java 25 all the same. -->
     <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 

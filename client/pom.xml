@@ -12,6 +12,7 @@
   <name>Jangada client</name>
   <description>The Java client and the command line.</description>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

@@ -12,6 +12,7 @@
   <name>Jangada database</name>
   <description>The key-value store as a replicated state machine.</description>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <more.test.sources>../node/src/fuzz/java</more.test.sources>
   </properties>
   <dependencies>

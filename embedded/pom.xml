@@ -12,6 +12,7 @@
   <name>Jangada embedded</name>
   <description>A Raft member for applications: storage, network and TLS behind one builder.</description>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

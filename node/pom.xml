@@ -12,6 +12,7 @@
   <name>Jangada node</name>
   <description>The Raft library: runs one member with its write-ahead log, snapshots and the application's state machine.</description>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <more.test.sources>../node/src/fuzz/java</more.test.sources>
   </properties>
   <dependencies>

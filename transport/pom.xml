@@ -12,6 +12,7 @@
   <name>Jangada transport</name>
   <description>The gRPC transport between members.</description>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
     <more.test.sources>../node/src/fuzz/java</more.test.sources>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>

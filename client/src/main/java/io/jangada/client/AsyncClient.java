@@ -218,7 +218,7 @@ public final class AsyncClient {
      */
     public CompletableFuture<Long> moveLeader(long targetId) {
         MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(targetId).build();
-        return call(UnaryRpc.MOVE_LEADER, request, _ -> targetId);
+        return call(UnaryRpc.MOVE_LEADER, request, ignored -> targetId);
     }
 
     /** Lists the active alarms. */

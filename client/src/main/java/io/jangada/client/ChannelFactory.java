@@ -41,7 +41,7 @@ final class ChannelFactory {
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .disableServiceConfigLookUp()
-                .proxyDetector(_ -> null)
+                .proxyDetector(ignored -> null)
                 .build();
     }
 

@@ -303,7 +303,7 @@ public final class Client implements AutoCloseable {
 
     /** Transfers leadership to the given member; see {@link AsyncClient#moveLeader}. */
     public void moveLeader(long targetId) {
-        long _ = await(async.moveLeader(targetId));
+        long unused = await(async.moveLeader(targetId));
     }
 
     /**

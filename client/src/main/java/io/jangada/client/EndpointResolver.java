@@ -99,7 +99,7 @@ final class EndpointResolver extends NameResolver {
     private void publish(ResolutionResult result) {
         resolving = false;
         if (listener != null) {
-            Status _ = listener.onResult2(result);
+            Status unused = listener.onResult2(result);
         }
     }
 

@@ -76,7 +76,7 @@ public final class KeepAlive implements AutoCloseable {
         }
         long sentNanos = System.nanoTime();
         Duration remaining = Duration.ofNanos(Math.max(1, expiryNanos - sentNanos));
-        var _ =
+        var unused =
                 client.withTimeout(remaining)
                         .async()
                         .renewLease(id)

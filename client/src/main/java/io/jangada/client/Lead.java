@@ -96,7 +96,8 @@ public final class Lead implements AutoCloseable {
                         .setLeader(leader)
                         .setValue(ByteString.copyFromUtf8(value))
                         .build();
-        boolean _ = Client.await(client.async().call(UnaryRpc.PROCLAIM, request, _ -> true));
+        boolean unused =
+                Client.await(client.async().call(UnaryRpc.PROCLAIM, request, ignored -> true));
     }
 
     /**

@@ -41,7 +41,7 @@ final class LeasedOwnership implements AutoCloseable {
     private static LeasedOwnership withNewLease(Client client, long ttlSeconds) {
         long lease = client.grantLease(ttlSeconds).id();
         try {
-            return new LeasedOwnership(client, lease, client.keepAlive(lease, _ -> {}));
+            return new LeasedOwnership(client, lease, client.keepAlive(lease, ignored -> {}));
         } catch (CallException failure) {
             revoke(client, lease);
             throw failure;
@@ -81,7 +81,7 @@ final class LeasedOwnership implements AutoCloseable {
         try {
             CompletableFuture<ByteString> response =
                     request.send(client.withTimeout(NO_TIMEOUT).async(), ownership.lease);
-            var _ = ownership.lost().thenRun(() -> response.cancel(true));
+            var unused = ownership.lost().thenRun(() -> response.cancel(true));
             ownership.key = await(response);
             if (ownership.lost().isDone()) {
                 throw new CallException.OutcomeUnknown("UNAVAILABLE", LEASE_EXPIRED);
@@ -102,7 +102,7 @@ final class LeasedOwnership implements AutoCloseable {
         } catch (InterruptedException stopped) {
             response.cancel(true);
             throw stopped;
-        } catch (CancellationException _) {
+        } catch (CancellationException ignored) {
             throw new CallException.OutcomeUnknown("UNAVAILABLE", LEASE_EXPIRED);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof CallException refused) {
@@ -130,7 +130,7 @@ final class LeasedOwnership implements AutoCloseable {
                 now + NO_TIMEOUT.toNanos(),
                 ThreadLocalRandom.current().nextDouble())) {
             case Decision.Again again -> TimeUnit.NANOSECONDS.sleep(again.delayNanos());
-            case Decision.GiveUp _ ->
+            case Decision.GiveUp ignored ->
                     throw new CallException.Failed(
                             failure.code(), String.valueOf(failure.getMessage()));
         }
@@ -161,7 +161,7 @@ final class LeasedOwnership implements AutoCloseable {
     private static void revoke(Client client, long lease) {
         for (int attempt = 0; attempt < REVOKE_ATTEMPTS_MAX; attempt++) {
             try {
-                Result.Header _ = client.revokeLease(lease);
+                Result.Header unused = client.revokeLease(lease);
                 return;
             } catch (CallException.OutcomeUnknown unknownOutcome) {
                 // Revoking twice is harmless, so try again.

@@ -86,11 +86,11 @@ public final class Maintenance {
      */
     public void defragment(String endpoint) {
         DefragmentRequest request = DefragmentRequest.getDefaultInstance();
-        boolean _ =
+        boolean unused =
                 Client.await(
                         client.pinnedTo(endpoint)
                                 .async()
-                                .call(UnaryRpc.DEFRAGMENT, request, _ -> true));
+                                .call(UnaryRpc.DEFRAGMENT, request, ignored -> true));
     }
 
     /**

@@ -71,8 +71,8 @@ public final class Observer implements AutoCloseable {
      */
     private void awaitChange() throws InterruptedException {
         try {
-            Watch.Events _ = watcher.next();
-        } catch (CallException.Compacted _) {
+            Watch.Events unused = watcher.next();
+        } catch (CallException.Compacted ignored) {
             replaceWatcher(watch(client, name));
         }
     }

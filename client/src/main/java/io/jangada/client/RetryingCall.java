@@ -85,8 +85,8 @@ final class RetryingCall<Q, R, T> {
             long timeoutNanos) {
         RetryingCall<Q, R, T> call =
                 new RetryingCall<>(rpc, request, responseMapper, connections, retry, timeoutNanos);
-        var _ =
-                call.result.whenComplete((_, _) -> {
+        var unused =
+                call.result.whenComplete((value, failure) -> {
                     ClientCall<Q, R> running = call.currentAttempt;
                     if (call.result.isCancelled() && running != null) {
                         running.cancel("cancelled by the caller", null);
@@ -208,7 +208,7 @@ final class RetryingCall<Q, R, T> {
                         deadlineNanos,
                         jitter());
         switch (decision) {
-            case Decision.Again _ when connections.isClosed() ->
+            case Decision.Again ignored when connections.isClosed() ->
                     giveUp(Outcome.FAILED, endpoint, Failure.NOT_SENT, CLOSED);
             case Decision.Again again ->
                     // Avoid the common pool: the application may fill it with blocking tasks.

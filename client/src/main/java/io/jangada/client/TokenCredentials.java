@@ -80,7 +80,7 @@ final class TokenCredentials extends CallCredentials {
 
     @Override
     public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier out) {
-        var _ =
+        var unused =
                 token().whenComplete((text, failure) -> {
                     if (failure != null) {
                         out.fail(toStatus(failure));

@@ -95,7 +95,7 @@ public final class Watcher implements AutoCloseable {
         try {
             while (!watcher.confirmed) {
                 Message message = watcher.poll(deadlineNanos);
-                var _ =
+                var unused =
                         watcher.handle(
                                 message == null ? CONFIRMATION_TIMEOUT : message, deadlineNanos);
             }
@@ -296,7 +296,7 @@ public final class Watcher implements AutoCloseable {
                 TimeUnit.NANOSECONDS.sleep(backoff.delayNanos());
                 resume();
             }
-            case Decision.GiveUp _ ->
+            case Decision.GiveUp ignored ->
                     throw FailureClassifier.toException(
                             Outcome.FAILED, failure, status, connections.name(endpoint));
         }

@@ -114,8 +114,8 @@ final class AuthCodec {
         FieldEncoder to = new FieldEncoder();
         to.oneByte(AUTH);
         switch (command) {
-            case AuthCommand.Enable _ -> to.oneByte(ENABLE);
-            case AuthCommand.Disable _ -> to.oneByte(DISABLE);
+            case AuthCommand.Enable ignored -> to.oneByte(ENABLE);
+            case AuthCommand.Disable ignored -> to.oneByte(DISABLE);
             case AuthCommand.AddUser(var user, var hash) ->
                     writeTypeAndTexts(ADD_USER, to, user, hash);
             case AuthCommand.DeleteUser(var user) -> writeTypeAndTexts(DELETE_USER, to, user);

@@ -81,15 +81,15 @@ public final class Commands {
     public static Bytes encode(Command command, long quotaBytes) {
         int type =
                 switch (command) {
-                    case Put _ -> PUT;
-                    case DeleteRange _ -> DELETE_RANGE;
-                    case Txn _ -> TXN;
-                    case Compact _ -> COMPACT;
-                    case LeaseGrant _ -> LEASE_GRANT;
-                    case LeaseRevoke _ -> LEASE_REVOKE;
-                    case LeaseKeeper _ -> LEASE_KEEPER;
-                    case LeaseCheckpoint _ -> LEASE_CHECKPOINT;
-                    case Disarm _ -> DISARM;
+                    case Put ignored -> PUT;
+                    case DeleteRange ignored -> DELETE_RANGE;
+                    case Txn ignored -> TXN;
+                    case Compact ignored -> COMPACT;
+                    case LeaseGrant ignored -> LEASE_GRANT;
+                    case LeaseRevoke ignored -> LEASE_REVOKE;
+                    case LeaseKeeper ignored -> LEASE_KEEPER;
+                    case LeaseCheckpoint ignored -> LEASE_CHECKPOINT;
+                    case Disarm ignored -> DISARM;
                 };
         FieldEncoder to = new FieldEncoder();
         to.oneByte(version(type));
@@ -117,7 +117,7 @@ public final class Commands {
                     to.signed(one.seconds());
                 }
             }
-            case Disarm _ -> {}
+            case Disarm ignored -> {}
         }
         return to.bytes();
     }

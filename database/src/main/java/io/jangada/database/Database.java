@@ -61,7 +61,7 @@ public final class Database implements StateMachine<Result> {
     /** Validates and applies the command, but reads no range and collects no previous value. */
     @Override
     public void applyWithoutResult(long index, Bytes command) {
-        Result _ = apply(index, command, ResultBudget.none());
+        Result unused = apply(index, command, ResultBudget.none());
     }
 
     /**
@@ -114,7 +114,7 @@ public final class Database implements StateMachine<Result> {
 
     private static long countChanges(Result result) {
         return switch (result) {
-            case Result.PutResult _ -> 1;
+            case Result.PutResult ignored -> 1;
             case Result.DeleteResult delete -> delete.deleted();
             case Result.TxnResult txn -> {
                 long changes = 0;
@@ -123,7 +123,10 @@ public final class Database implements StateMachine<Result> {
                 }
                 yield changes;
             }
-            case Result.RangeResult _, Result.CompactResult _, Result.Done _, Refusal _ -> 0;
+            case Result.RangeResult ignored -> 0;
+            case Result.CompactResult ignored -> 0;
+            case Result.Done ignored -> 0;
+            case Refusal ignored -> 0;
         };
     }
 

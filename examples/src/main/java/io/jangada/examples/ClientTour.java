@@ -56,11 +56,12 @@ public final class ClientTour {
     }
 
     /** Registers a service under a lease, and watches it appear and disappear. */
+    @SuppressWarnings("try") // The resource is only held.
     private static void discoverServices(Client client, Consumer<String> out)
             throws InterruptedException {
         try (Watcher services = client.watch(Watch.of(Range.prefix("services/")))) {
             long lease = client.grantLease(LEASE_SECONDS).id();
-            try (KeepAlive _ = client.keepAlive(lease, _ -> {})) {
+            try (KeepAlive ignored = client.keepAlive(lease, unusedLease -> {})) {
                 client.put(Put.of("services/mail", "10.0.0.7:25").lease(lease));
                 printEvents(services, out);
             }
@@ -95,9 +96,10 @@ public final class ClientTour {
         }
     }
 
+    @SuppressWarnings("try") // The resource is only held.
     private static void electLeader(Client client, Consumer<String> out)
             throws InterruptedException {
-        try (Lead _ = client.campaign("captain", "anna", LEASE_SECONDS)) {
+        try (Lead ignored = client.campaign("captain", "anna", LEASE_SECONDS)) {
             out.accept("captain: " + client.leader("captain").map(KeyValue::text).orElse("nobody"));
         }
     }

@@ -51,7 +51,7 @@ final class JoiningMember {
                 identity ->
                         new GrpcTransport(
                                 TransportSettings.of(identity, addresses, "example"), incarnations),
-                (reason, _) -> System.err.println("member " + self + " stopped: " + reason));
+                (reason, ignored) -> System.err.println("member " + self + " stopped: " + reason));
     }
 
     /**
@@ -61,7 +61,7 @@ final class JoiningMember {
      */
     static ChangeOutcome change(Node<Long> node, UnaryOperator<Members> change) {
         for (long end = System.nanoTime() + TIMEOUT_NANOS; ; LockSupport.parkNanos(20_000_000)) {
-            var _ = node.read().join(); // Catches up with earlier changes.
+            var unused = node.read().join(); // Catches up with earlier changes.
             Members expected = node.members();
             ChangeOutcome outcome = node.changeMembers(expected, change.apply(expected)).join();
             boolean retry =

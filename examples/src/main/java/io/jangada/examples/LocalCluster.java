@@ -28,7 +28,7 @@ record LocalCluster<R>(List<Node<R>> members) implements AutoCloseable {
      */
     static <R> LocalCluster<R> open(Path directory, List<? extends StateMachine<R>> machines) {
         TreeSet<ServerId> ids = new TreeSet<>();
-        machines.forEach(_ -> ids.add(new ServerId(ids.size() + 1)));
+        machines.forEach(ignored -> ids.add(new ServerId(ids.size() + 1)));
         Members all = Members.of(ids.toArray(ServerId[]::new));
         LocalNetwork network = new LocalNetwork();
         LocalCluster<R> cluster = new LocalCluster<>(new ArrayList<>());

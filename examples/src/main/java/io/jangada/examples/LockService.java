@@ -45,7 +45,7 @@ final class LockService implements StateMachine<OptionalLong> {
                             claimKey,
                             new Claim(token(claimKey), LEASE_TICKS)); // Also renews a claim.
             case "release" -> claims.remove(claimKey);
-            default -> claims.replaceAll((_, old) -> new Claim(old.token, old.ticksLeft - 1));
+            default -> claims.replaceAll((ignored, old) -> new Claim(old.token, old.ticksLeft - 1));
         }
         claims.values().removeIf(claim -> claim.ticksLeft == 0);
         TreeSet<String> held = new TreeSet<>();
@@ -85,10 +85,10 @@ final class LockService implements StateMachine<OptionalLong> {
      */
     static OptionalLong acquire(LocalCluster<OptionalLong> cluster, String lock, String owner) {
         return switch (cluster.proposeIdempotent("acquire " + lock + " " + owner)) {
-            case Outcome.Applied<OptionalLong>(_, OptionalLong token) -> token;
+            case Outcome.Applied<OptionalLong>(var index, OptionalLong token) -> token;
             // The command may have been applied, but a client without a token does not hold the
             // lock.
-            case Outcome.Refused<OptionalLong> _ -> OptionalLong.empty();
+            case Outcome.Refused<OptionalLong> ignored -> OptionalLong.empty();
         };
     }
 

@@ -74,7 +74,7 @@ final class ReplicatedLog implements StateMachine<Long> {
             for (ByteBuffer rest = image.buffer(); rest.hasRemaining(); ) {
                 byte[] line = new byte[rest.getInt()];
                 rest.get(line);
-                var _ = loaded.apply(0, Bytes.owned(line));
+                var unused = loaded.apply(0, Bytes.owned(line));
             }
             lastByWriter.clear();
             lastByWriter.putAll(loaded.lastByWriter);

@@ -104,7 +104,7 @@ final class ChangeLog {
 
     /** Marks the oldest unvisited change as visited. */
     void markVisited() {
-        KeyValue _ = unvisited.peek(); // only peek() moves on to the next chunk
+        KeyValue unused = unvisited.peek(); // only peek() moves on to the next chunk
         unvisited.advance();
     }
 

@@ -30,7 +30,8 @@ final class PinRegistry {
     }
 
     void release(long revision) {
-        pinCounts.computeIfPresent(revision, (_, readers) -> readers == 1 ? null : readers - 1);
+        pinCounts.computeIfPresent(
+                revision, (ignored, readers) -> readers == 1 ? null : readers - 1);
     }
 
     /**

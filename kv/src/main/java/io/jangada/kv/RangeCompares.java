@@ -112,8 +112,8 @@ final class RangeCompares implements Predicate<Compare> {
 
     private Summary summary(Compare.Target target, Key start) {
         return summaries
-                .computeIfAbsent(target, _ -> new TreeMap<>())
-                .computeIfAbsent(start, _ -> summarize(target, start));
+                .computeIfAbsent(target, ignored -> new TreeMap<>())
+                .computeIfAbsent(start, ignored -> summarize(target, start));
     }
 
     private Summary summarize(Compare.Target target, Key start) {

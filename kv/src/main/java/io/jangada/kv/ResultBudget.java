@@ -69,7 +69,9 @@ public final class ResultBudget {
                 }
                 yield sum;
             }
-            case Result.CompactResult _, Result.Done _, Refusal _ -> 0;
+            case Result.CompactResult ignored -> 0;
+            case Result.Done ignored -> 0;
+            case Refusal ignored -> 0;
         };
     }
 

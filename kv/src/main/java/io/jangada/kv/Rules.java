@@ -32,7 +32,11 @@ public final class Rules {
             case DeleteRange delete -> check(delete);
             case Txn txn -> check(txn, limits);
             case LeaseGrant grant -> grant.ttl() > TTL_MAX ? Refusal.LEASE_TTL_TOO_LARGE : null;
-            case Compact _, LeaseRevoke _, LeaseKeeper _, LeaseCheckpoint _, Disarm _ -> null;
+            case Compact ignored -> null;
+            case LeaseRevoke ignored -> null;
+            case LeaseKeeper ignored -> null;
+            case LeaseCheckpoint ignored -> null;
+            case Disarm ignored -> null;
         };
     }
 
@@ -97,7 +101,7 @@ public final class Rules {
         for (Operation operation : operations) {
             reads +=
                     switch (operation) {
-                        case Range _ -> 1;
+                        case Range ignored -> 1;
                         case Put put -> put.prevKv() ? 1 : 0;
                         case DeleteRange delete -> delete.prevKv() ? 1 : 0;
                         case Txn nested -> countReads(nested);

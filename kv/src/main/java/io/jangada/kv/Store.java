@@ -89,7 +89,7 @@ public final class Store {
                         yield new Result.Done(published);
                     }
                     case LeaseCheckpoint checkpoint -> checkpoint(checkpoint);
-                    case Disarm _ -> {
+                    case Disarm ignored -> {
                         quotaAlarm.disarm();
                         yield new Result.Done(published);
                     }
@@ -132,7 +132,8 @@ public final class Store {
                 Refusal refusal = checkPrevious(put);
                 yield refusal == null ? checkLease(put) : refusal;
             }
-            case DeleteRange _, Txn _ -> null;
+            case DeleteRange ignored -> null;
+            case Txn ignored -> null;
         };
     }
 
@@ -146,7 +147,7 @@ public final class Store {
             }
             case Put put -> writer.put(put, budget);
             case DeleteRange delete -> writer.delete(delete, budget);
-            case Txn _ ->
+            case Txn ignored ->
                     throw new IllegalArgumentException(
                             "a nested transaction must be executed through its plan");
         };

@@ -36,7 +36,7 @@ final class TxnWriteSet {
     private static @Nullable TxnWriteSet of(Operation operation) {
         TxnWriteSet one = new TxnWriteSet();
         switch (operation) {
-            case Range _ -> {}
+            case Range ignored -> {}
             case Put put -> one.puts.add(put.key());
             case DeleteRange delete -> one.deletes.add(delete.span());
             case Txn txn -> {

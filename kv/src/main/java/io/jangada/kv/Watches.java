@@ -127,7 +127,7 @@ public final class Watches {
         watcher.state = Watcher.State.UNSYNCED;
         unsynced.computeIfAbsent(
                         new CatchUpPosition(watcher.span, watcher.nextRevision),
-                        _ -> new ArrayList<>())
+                        ignored -> new ArrayList<>())
                 .add(watcher);
     }
 

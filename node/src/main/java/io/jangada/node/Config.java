@@ -127,7 +127,7 @@ public record Config(
                 5 * SECOND + 2 * core.electionTimeoutMin(),
                 4 << 20,
                 SnapshotPolicy.DEFAULT,
-                _ -> 0);
+                ignored -> 0);
     }
 
     /**

@@ -68,7 +68,7 @@ public interface Loader {
                         machine,
                         new SnapshotTrigger(SnapshotPolicy.DEFAULT),
                         new NodeState(VersionSupport.DEFAULT),
-                        _ -> {});
+                        ignored -> {});
         return FragmentSnapshot.skip(envelope);
     }
 

@@ -53,7 +53,7 @@ public final class Member<R> {
      */
     public record Wakes(Runnable driver, Runnable apply, Runnable snapshot, Consumer<Lane> disk) {
         /** No callbacks, for a caller that polls all parts. */
-        public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, _ -> {});
+        public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
     }
 
     /** Hooks that observe a member without affecting it: coverage counters and a step observer. */

@@ -15,18 +15,25 @@ final class MethodAlias {
     static final MethodAlias RESTORER = new MethodAlias();
 
     /** Holds the machine rather than a flag, because one machine may wrap another. */
-    private final ScopedValue<StateMachine<?>> delegating = ScopedValue.newInstance();
+    @SuppressWarnings("ThreadLocalUsage") // The only instances are the constants above.
+    private final ThreadLocal<@Nullable StateMachine<?>> delegating = new ThreadLocal<>();
 
     private MethodAlias() {}
 
     /** Whether the calling thread is inside {@link #delegate} for this very machine. */
     @SuppressWarnings("ReferenceEquality")
     boolean isDelegating(StateMachine<?> machine) {
-        return delegating.isBound() && delegating.get() == machine;
+        return delegating.get() == machine;
     }
 
     /** Calls the method's other name on behalf of a default method of {@code machine}. */
     <T extends @Nullable Object> T delegate(StateMachine<?> machine, Supplier<T> otherName) {
-        return ScopedValue.where(delegating, machine).call(otherName::get);
+        StateMachine<?> outer = delegating.get();
+        delegating.set(machine);
+        try {
+            return otherName.get();
+        } finally {
+            delegating.set(outer);
+        }
     }
 }

@@ -109,8 +109,8 @@ public final class Node<R> implements AutoCloseable {
                 directory,
                 Config.of(self, members, Settings.of(100, 1000)),
                 machine,
-                _ -> network.transport(self),
-                (reason, _) -> System.getLogger("jangada").log(Level.ERROR, reason));
+                ignored -> network.transport(self),
+                (reason, ignored) -> System.getLogger("jangada").log(Level.ERROR, reason));
     }
 
     /**
@@ -171,7 +171,7 @@ public final class Node<R> implements AutoCloseable {
                         transport,
                         System::nanoTime,
                         stop,
-                        _ -> "",
+                        ignored -> "",
                         versions);
             }
         };
@@ -188,7 +188,7 @@ public final class Node<R> implements AutoCloseable {
             Transport transport,
             Clock clock,
             Stop stop) {
-        return start(config, storage, machine, transport, clock, stop, _ -> "");
+        return start(config, storage, machine, transport, clock, stop, ignored -> "");
     }
 
     /**

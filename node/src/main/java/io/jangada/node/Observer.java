@@ -14,7 +14,7 @@ import java.util.List;
 @FunctionalInterface
 public interface Observer {
     /** An observer that does nothing. */
-    Observer NONE = (_, _, _, _) -> {};
+    Observer NONE = (raft, input, payloads, outputs) -> {};
 
     /**
      * Called before a step. If the step throws, {@link #stepped} is not called for it.

@@ -65,7 +65,7 @@ public interface StateMachine<R> {
      * must change exactly as in {@code apply}.
      */
     default void applyWithoutResult(long index, Bytes command) {
-        R _ = apply(index, command);
+        R unused = apply(index, command);
     }
 
     /**

@@ -175,10 +175,10 @@ public final class Raft {
                 }
             }
             case Message.Forward forward -> onForward(forward);
-            case Message.FetchSnapshot _,
-                    Message.SnapshotChunk _,
-                    Message.ChangeMembers _,
-                    Message.ChangeMembersReply _ -> {} // handled by the driver
+            case Message.FetchSnapshot ignored -> {}
+            case Message.SnapshotChunk ignored -> {}
+            case Message.ChangeMembers ignored -> {}
+            case Message.ChangeMembersReply ignored -> {} // handled by the driver
         }
         if (state.role instanceof Follower follower && follower.leader() != null) {
             transfers.finish(true);
@@ -198,7 +198,7 @@ public final class Raft {
             return;
         }
         switch (response) {
-            case Message.AppendAccepted(_, long matchIndex) -> {
+            case Message.AppendAccepted(var term, long matchIndex) -> {
                 replication.onAccepted(leader, position, matchIndex);
                 transfers.sendTimeoutNowIfReady(leader, position);
             }
@@ -220,7 +220,7 @@ public final class Raft {
                 }
             }
             case Follower follower -> forwardToLeader(follower, ticket, sizes);
-            case Candidate _ -> state.emit(new Output.Refuse(ticket, Refusal.NO_LEADER));
+            case Candidate ignored -> state.emit(new Output.Refuse(ticket, Refusal.NO_LEADER));
         }
     }
 
@@ -273,7 +273,7 @@ public final class Raft {
         switch (state.role) {
             case Follower follower -> followerRules.acknowledgeIfAdvanced(follower);
             case Leader leader -> replication.advanceCommit(leader);
-            case Candidate _ -> {}
+            case Candidate ignored -> {}
         }
     }
 

@@ -210,7 +210,7 @@ final class RaftState {
                     emit(new Output.ChangeEnded(leader.pendingChange.ticket(), false));
                 }
             }
-            case RoleState.Candidate _ -> {}
+            case RoleState.Candidate ignored -> {}
         }
         role = next;
     }

@@ -26,7 +26,8 @@ final class ReadRules {
                 }
             }
             case Follower follower -> onFollowerRead(follower, ticket);
-            case RoleState.Candidate _ -> state.emit(new Output.Refuse(ticket, Refusal.NO_LEADER));
+            case RoleState.Candidate ignored ->
+                    state.emit(new Output.Refuse(ticket, Refusal.NO_LEADER));
         }
     }
 

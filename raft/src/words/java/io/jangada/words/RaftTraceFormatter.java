@@ -49,7 +49,7 @@ public final class RaftTraceFormatter {
                                     + m.round();
                     case Message.HeartbeatReply m ->
                             " round " + m.round() + " match " + m.matchIndex();
-                    case Message.TimeoutNow _ -> "";
+                    case Message.TimeoutNow ignored -> "";
                     case Message.ReadIndex m -> " token " + m.token();
                     case Message.ReadIndexReply m ->
                             " token " + m.token() + " index " + m.readIndex();

@@ -89,7 +89,7 @@ public final class FailureReport {
 
     private static String linearizability(KeyValueLoad clients) {
         return switch (clients.search()) {
-            case Wgl.Verdict.Linearizable _ -> "the client history is linearizable";
+            case Wgl.Verdict.Linearizable ignored -> "the client history is linearizable";
             case Wgl.Verdict.Unknown(var steps) ->
                     "UNDECIDED: the linearizability check of the client history gave up after %,d steps"
                             .formatted(steps);

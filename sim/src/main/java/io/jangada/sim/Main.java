@@ -26,7 +26,8 @@ public final class Main {
     public static int run(String... arguments) {
         CommandLine line = new CommandLine(new Main());
         line.setExpandAtFiles(false);
-        line.setParameterExceptionHandler((wrong, _) -> fail(String.valueOf(wrong.getMessage())));
+        line.setParameterExceptionHandler(
+                (wrong, ignored) -> fail(String.valueOf(wrong.getMessage())));
         return line.execute(arguments);
     }
 

@@ -171,7 +171,7 @@ final class SimCommand implements Callable<Integer> {
         try {
             chosen = Family.of(family);
             family = chosen.displayName();
-            var _ = workloads(chosen);
+            var unused = workloads(chosen);
         } catch (IllegalArgumentException unknown) {
             return Main.fail(String.valueOf(unknown.getMessage()));
         }

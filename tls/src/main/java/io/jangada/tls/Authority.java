@@ -19,11 +19,11 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -254,14 +254,12 @@ public final class Authority {
     }
 
     private static GeneralName toGeneralName(String host) {
-        try {
-            String address = Names.bareAddress(host);
-            InetAddress _ = InetAddress.ofLiteral(address);
+        String address = Names.bareAddress(host);
+        if (IPAddress.isValid(address)) {
             return new GeneralName(GeneralName.iPAddress, address);
-        } catch (IllegalArgumentException notAnAddress) {
-            // RFC 5280 allows no trailing dot; clients drop it from the host before they compare.
-            return new GeneralName(GeneralName.dNSName, host.replaceFirst("\\.$", ""));
         }
+        // RFC 5280 allows no trailing dot; clients drop it from the host before they compare.
+        return new GeneralName(GeneralName.dNSName, host.replaceFirst("\\.$", ""));
     }
 
     private static Issued sign(

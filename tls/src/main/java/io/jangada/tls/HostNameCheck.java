@@ -73,7 +73,7 @@ final class HostNameCheck {
 
     private static boolean isJdkSyntax(String host) {
         try {
-            SNIHostName _ = new SNIHostName(host);
+            SNIHostName unused = new SNIHostName(host);
             return true;
         } catch (IllegalArgumentException rejected) {
             return false;

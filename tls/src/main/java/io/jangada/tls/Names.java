@@ -1,6 +1,9 @@
 package io.jangada.tls;
 
+import org.bouncycastle.util.IPAddress;
+
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -104,9 +107,13 @@ public final class Names {
     }
 
     private static boolean isSameAddress(String one, String other) {
+        String address = bareAddress(other);
         try {
-            return InetAddress.ofLiteral(one).equals(InetAddress.ofLiteral(bareAddress(other)));
-        } catch (IllegalArgumentException notAnAddress) {
+            // getByName would look up anything but an address literal in the DNS.
+            return IPAddress.isValid(one)
+                    && IPAddress.isValid(address)
+                    && InetAddress.getByName(one).equals(InetAddress.getByName(address));
+        } catch (UnknownHostException notAnAddress) {
             return false;
         }
     }

@@ -2,12 +2,12 @@ package io.jangada.transport;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -96,9 +96,10 @@ public record Address(InetSocketAddress socket, boolean tls) {
 
     private static @Nullable String ipv6(String literal, @Nullable String zone) {
         try {
-            InetAddress _ = Inet6Address.ofLiteral(literal);
+            // In brackets, the text is only parsed and never looked up.
+            InetAddress unused = InetAddress.getByName("[" + literal + "]");
             return zone == null ? literal : literal + "%" + zone;
-        } catch (IllegalArgumentException malformed) {
+        } catch (UnknownHostException malformed) {
             return null;
         }
     }

@@ -98,7 +98,7 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
                 }
                 urls.put(new ServerId(id), memberUrls);
             }
-        } catch (BufferUnderflowException _) {
+        } catch (BufferUnderflowException ignored) {
             throw new Malformed("the encoded peer URLs are truncated");
         }
         return new Addresses(urls);

@@ -147,10 +147,10 @@ final class BootExchange {
     /** The description of the gRPC status for a ruling; {@link HandshakeErrors} parses it. */
     static String describe(ServerId peer, Ruling ruling, long knownIncarnation, long incarnation) {
         return switch (ruling) {
-            case Ruling.Accepted _ -> "this member is accepted";
+            case Ruling.Accepted ignored -> "this member is accepted";
             case Ruling.Deferred(String reason) -> reason;
-            case Ruling.Readmitted _ -> "this member is re-admitted, and has to reconnect";
-            case Ruling.Refused(var cause, _, _) ->
+            case Ruling.Readmitted ignored -> "this member is re-admitted, and has to reconnect";
+            case Ruling.Refused(var cause, var readmission, var byLeader) ->
                     cause == Ruling.Cause.OTHER_INCARNATION
                             ? HandshakeErrors.otherIncarnation(peer, knownIncarnation, incarnation)
                             : "the data directory of member %s is refused: %s"
@@ -188,7 +188,7 @@ final class BootExchange {
         byte[] bytes = trailers.get(RULING_TRAILER);
         try {
             return bytes == null ? null : rulingOf(BootRuling.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException _) {
+        } catch (InvalidProtocolBufferException ignored) {
             return null;
         }
     }

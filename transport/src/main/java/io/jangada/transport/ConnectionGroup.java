@@ -63,7 +63,7 @@ final class ConnectionGroup {
         if (needsDrain) {
             try {
                 loop.execute(this::drain);
-            } catch (RejectedExecutionException _) {
+            } catch (RejectedExecutionException ignored) {
                 // The transport was closed meanwhile.
             }
         }

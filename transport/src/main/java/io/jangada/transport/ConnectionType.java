@@ -49,23 +49,24 @@ enum ConnectionType {
     /** Returns the connection that carries {@code message}. */
     static ConnectionType of(Message message) {
         return switch (message) {
-            case Message.AppendEntries _, Message.Forward _ -> APPEND;
-            case Message.FetchSnapshot _, Message.SnapshotChunk _ -> SNAPSHOT;
-            case Message.PreVote _,
-                    Message.PreVoteReply _,
-                    Message.RequestVote _,
-                    Message.RequestVoteReply _,
-                    Message.AppendAccepted _,
-                    Message.AppendRejected _,
-                    Message.Heartbeat _,
-                    Message.HeartbeatReply _,
-                    Message.TimeoutNow _,
-                    Message.InstallSnapshot _,
-                    Message.ChangeMembers _,
-                    Message.ChangeMembersReply _,
-                    Message.ReadIndex _,
-                    Message.ReadIndexReply _ ->
-                    CONTROL;
+            case Message.AppendEntries ignored -> APPEND;
+            case Message.Forward ignored -> APPEND;
+            case Message.FetchSnapshot ignored -> SNAPSHOT;
+            case Message.SnapshotChunk ignored -> SNAPSHOT;
+            case Message.PreVote ignored -> CONTROL;
+            case Message.PreVoteReply ignored -> CONTROL;
+            case Message.RequestVote ignored -> CONTROL;
+            case Message.RequestVoteReply ignored -> CONTROL;
+            case Message.AppendAccepted ignored -> CONTROL;
+            case Message.AppendRejected ignored -> CONTROL;
+            case Message.Heartbeat ignored -> CONTROL;
+            case Message.HeartbeatReply ignored -> CONTROL;
+            case Message.TimeoutNow ignored -> CONTROL;
+            case Message.InstallSnapshot ignored -> CONTROL;
+            case Message.ChangeMembers ignored -> CONTROL;
+            case Message.ChangeMembersReply ignored -> CONTROL;
+            case Message.ReadIndex ignored -> CONTROL;
+            case Message.ReadIndexReply ignored -> CONTROL;
         };
     }
 }

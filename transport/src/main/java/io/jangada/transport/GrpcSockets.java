@@ -125,7 +125,7 @@ final class GrpcSockets {
                             ? new EpollServerDomainSocketChannel()
                             : new NioServerDomainSocketChannel();
         }
-        ChannelPipeline _ = listener.pipeline().addLast(limiter);
+        ChannelPipeline unused = listener.pipeline().addLast(limiter);
         return listener;
     }
 
@@ -149,7 +149,7 @@ final class GrpcSockets {
                 .disableRetry()
                 .disableServiceConfigLookUp()
                 // Members connect directly, ignoring any web proxy in the environment.
-                .proxyDetector(_ -> null)
+                .proxyDetector(ignored -> null)
                 .keepAliveTime(PING_CLIENT_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }

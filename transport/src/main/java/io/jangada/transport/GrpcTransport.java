@@ -48,8 +48,8 @@ public final class GrpcTransport implements Transport {
     // Written once by start, read by every sender.
     private volatile Map<ConnectionType, ConnectionGroup> groups = Map.of();
     private @Nullable PeerService service;
-    private volatile Answerer requestHandler = (_, _, callback) -> callback.accept(null);
-    private volatile ObjLongConsumer<ServerId> roundTripListener = (_, _) -> {};
+    private volatile Answerer requestHandler = (member, bytes, callback) -> callback.accept(null);
+    private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
     private boolean closing;
     private @Nullable Server server;
 
@@ -140,7 +140,7 @@ public final class GrpcTransport implements Transport {
 
     private PeerCounters counters(ServerId peer) {
         return counters.computeIfAbsent(
-                peer, _ -> new PeerCounters(nanos -> roundTripListener.accept(peer, nanos)));
+                peer, ignored -> new PeerCounters(nanos -> roundTripListener.accept(peer, nanos)));
     }
 
     @Override
@@ -302,7 +302,7 @@ public final class GrpcTransport implements Transport {
             return server == null
                     || server.shutdownNow()
                             .awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException _) {
+        } catch (InterruptedException ignored) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -166,7 +166,7 @@ final class HelloExchange {
         }
         try {
             return verify(Hello.parseFrom(bytes), certificate);
-        } catch (InvalidProtocolBufferException _) {
+        } catch (InvalidProtocolBufferException ignored) {
             return new Refused("the hello header cannot be parsed");
         }
     }

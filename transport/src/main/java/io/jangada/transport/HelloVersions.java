@@ -56,7 +56,7 @@ final class HelloVersions {
                     hello.getLowestClusterVersion(),
                     hello.getHighestClusterVersion(),
                     hello.getAllowedClusterVersion());
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException ignored) {
             return null;
         }
     }

@@ -39,7 +39,7 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
         ManagedChannel channel =
                 GrpcSockets.channelBuilder(address, tls)
                         .disableServiceConfigLookUp()
-                        .proxyDetector(_ -> null)
+                        .proxyDetector(ignored -> null)
                         .build();
         try {
             return of(

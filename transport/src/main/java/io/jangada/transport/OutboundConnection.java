@@ -202,7 +202,7 @@ final class OutboundConnection {
                 loop.execute(task);
             }
             return true;
-        } catch (RejectedExecutionException _) {
+        } catch (RejectedExecutionException ignored) {
             // The transport was closed meanwhile.
             return false;
         }
@@ -210,7 +210,7 @@ final class OutboundConnection {
 
     /** Call it only from the event loop, which therefore cannot have terminated. */
     private void schedule(Runnable task, long delayNanos) {
-        var _ = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void connect() {

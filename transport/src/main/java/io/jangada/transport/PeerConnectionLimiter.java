@@ -29,7 +29,8 @@ final class PeerConnectionLimiter extends ChannelInboundHandlerAdapter {
             return;
         }
         openConnections.incrementAndGet();
-        Future<?> _ = connection.closeFuture().addListener(_ -> openConnections.decrementAndGet());
+        Future<?> unused =
+                connection.closeFuture().addListener(ignored -> openConnections.decrementAndGet());
         context.fireChannelRead(message);
     }
 }

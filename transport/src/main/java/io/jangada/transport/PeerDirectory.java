@@ -109,7 +109,10 @@ final class PeerDirectory {
                 .sockets()
                 .forEach((peer, next) -> {
                     boolean wasMember = contains(committed, peer);
-                    peers.merge(peer, next, (before, _) -> wasMember ? union(next, before) : next);
+                    peers.merge(
+                            peer,
+                            next,
+                            (before, ignored) -> wasMember ? union(next, before) : next);
                 });
         if (!latest.all().isEmpty()) {
             peers.keySet().removeIf(peer -> !contains(committed, peer) && !contains(latest, peer));

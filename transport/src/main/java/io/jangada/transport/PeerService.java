@@ -305,7 +305,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         public void onMessage(FrameBatch batch) {
             switch (batch) {
                 case FrameBatch.Incoming incoming -> read(incoming.bytes());
-                case FrameBatch.Outgoing _ ->
+                case FrameBatch.Outgoing ignored ->
                         throw new IllegalStateException(
                                 "received an outgoing batch, which the marshaller never produces");
             }
@@ -366,11 +366,10 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         private boolean isAdmitted(Frame frame) {
             return !peers.hasLeaderOtherThan(hello.from())
                     && switch (frame.message()) {
-                        case Message.Forward _,
-                                Message.ChangeMembers _,
-                                Message.FetchSnapshot _,
-                                Message.ReadIndex _ ->
-                                false;
+                        case Message.Forward ignored -> false;
+                        case Message.ChangeMembers ignored -> false;
+                        case Message.FetchSnapshot ignored -> false;
+                        case Message.ReadIndex ignored -> false;
                         default -> true;
                     };
         }

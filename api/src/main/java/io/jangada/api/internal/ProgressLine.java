@@ -47,7 +47,7 @@ public final class ProgressLine implements AutoCloseable {
     }
 
     static ProgressLine onTerminal(boolean isTerminal, Consumer<String> stderr) {
-        return new ProgressLine(System::nanoTime, isTerminal ? stderr : _ -> {});
+        return new ProgressLine(System::nanoTime, isTerminal ? stderr : ignored -> {});
     }
 
     private static boolean isStderrTerminal() {

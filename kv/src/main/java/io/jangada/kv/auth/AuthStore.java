@@ -216,8 +216,8 @@ public final class AuthStore {
 
         @Nullable Refusal apply(AuthCommand command) {
             return switch (command) {
-                case AuthCommand.Enable _ -> enable();
-                case AuthCommand.Disable _ -> {
+                case AuthCommand.Enable ignored -> enable();
+                case AuthCommand.Disable ignored -> {
                     changed = enabled;
                     enabled = false;
                     yield null;
@@ -237,7 +237,7 @@ public final class AuthStore {
                     yield users.remove(user) == null ? Refusal.USER_NOT_FOUND : null;
                 }
                 case AuthCommand.ChangePassword(String user, String hash) ->
-                        users.computeIfPresent(user, (_, old) -> old.withHash(hash)) == null
+                        users.computeIfPresent(user, (ignored, old) -> old.withHash(hash)) == null
                                 ? Refusal.USER_NOT_FOUND
                                 : null;
                 case AuthCommand.GrantRole(String user, String role) -> grantRole(user, role);
@@ -307,7 +307,7 @@ public final class AuthStore {
             if (permissions.remove(role) == null) {
                 return Refusal.ROLE_NOT_FOUND;
             }
-            users.replaceAll((_, user) -> {
+            users.replaceAll((ignored, user) -> {
                 TreeSet<String> roles = new TreeSet<>(user.roles);
                 return roles.remove(role) ? new User(user.hash, roles) : user;
             });

@@ -150,8 +150,9 @@ public final class BootGuard {
      */
     public synchronized boolean onRuling(Ruling ruling) {
         switch (ruling) {
-            case Ruling.Accepted _, Ruling.Deferred _ -> {}
-            case Ruling.Refused(var cause, long readmission, _) -> {
+            case Ruling.Accepted ignored -> {}
+            case Ruling.Deferred ignored -> {}
+            case Ruling.Refused(var cause, long readmission, var byLeader) -> {
                 if (readmission == state.readmission() && cause != Ruling.Cause.OTHER_INCARNATION) {
                     return markRefused();
                 }
@@ -229,7 +230,8 @@ public final class BootGuard {
             }
             clones.onAccepted(peer, claim.history());
             refusedPeers.remove(peer);
-        } else if (verified && ruling instanceof Ruling.Refused(var cause, _, _)) {
+        } else if (verified
+                && ruling instanceof Ruling.Refused(var cause, var readmission, var byLeader)) {
             refusedPeers.put(
                     peer, new RefusedDirectory(claim, cause == Ruling.Cause.OTHER_INCARNATION));
         }

@@ -69,7 +69,7 @@ public final class BootFile {
         BootFile file;
         try {
             file = open(disk, identity);
-        } catch (IOException _) {
+        } catch (IOException ignored) {
             disk.delete(FILE);
             return;
         }

@@ -162,7 +162,7 @@ final class RecoveryReader {
             return;
         }
         try {
-            WalReplayer.ReplayedTail _ = replay().replayLast(pending);
+            WalReplayer.ReplayedTail unused = replay().replayLast(pending);
         } catch (RecoveryException known) {
             segmentReader = null; // the records before the corruption have been replayed
         }

@@ -105,7 +105,7 @@ public final class Repair {
             if (!voteLost && reader.voteBlock().sequence() < reader.replay().voteSequence()) {
                 voteLost = fails(reader::requireNoRollback);
             } else {
-                boolean _ = fails(reader::requireNoRollback);
+                boolean unused = fails(reader::requireNoRollback);
             }
             snapshotLost = fails(reader::chooseSource);
             return plan();

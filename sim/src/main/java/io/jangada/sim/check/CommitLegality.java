@@ -53,7 +53,7 @@ final class CommitLegality extends Invariant {
     private static boolean commitsAsLeader(ShadowMember server, Input input) {
         return server.previousStatus != null
                 && server.previousStatus.role() == Standing.LEADER
-                && !(input instanceof Input.Receive(_, Message.AppendEntries _))
-                && !(input instanceof Input.Receive(_, Message.Heartbeat _));
+                && !(input instanceof Input.Receive(var from, Message.AppendEntries ignored))
+                && !(input instanceof Input.Receive(var unusedFrom, Message.Heartbeat heartbeat));
     }
 }

@@ -29,7 +29,7 @@ final class ConfigurationHistory {
     }
 
     void put(long index, long term, Members members) {
-        all.computeIfAbsent(index, _ -> new TreeMap<>()).put(term, members);
+        all.computeIfAbsent(index, ignored -> new TreeMap<>()).put(term, members);
     }
 
     /** Returns the latest configuration in {@code log} at or before {@code index}. */

@@ -140,7 +140,7 @@ public final class InvariantOracle {
             server.logPersisted(write);
         } else if (input instanceof Input.HardStatePersisted(var hardState)) {
             server.hardStatePersisted(hardState);
-        } else if (input instanceof Input.Read(long ticket, _)) {
+        } else if (input instanceof Input.Read(long ticket, var lease)) {
             server.reads.put(ticket, committed());
         }
         server.deposed = now.role() != Standing.LEADER;
@@ -162,14 +162,14 @@ public final class InvariantOracle {
                 server.commitIndex = restore.snapshot().lastIncludedIndex();
             }
             case Output.Commit(var index) -> server.commitIndex = index;
-            case Output.ReadReady(var ticket, _) -> server.reads.remove(ticket);
-            case Output.Refuse(var ticket, _) -> server.reads.remove(ticket);
-            case Output.Send _,
-                    Output.FetchSnapshot _,
-                    Output.Reconfigured _,
-                    Output.ChangeEnded _,
-                    Output.Changed _,
-                    Output.TransferEnded _ -> {}
+            case Output.ReadReady(var ticket, var readIndex) -> server.reads.remove(ticket);
+            case Output.Refuse(var ticket, var why) -> server.reads.remove(ticket);
+            case Output.Send ignored -> {}
+            case Output.FetchSnapshot ignored -> {}
+            case Output.Reconfigured ignored -> {}
+            case Output.ChangeEnded ignored -> {}
+            case Output.Changed ignored -> {}
+            case Output.TransferEnded ignored -> {}
         }
     }
 
@@ -234,11 +234,11 @@ public final class InvariantOracle {
         }
         var configurations = append.entries().configurations();
         if (!configurations.isEmpty()
-                && !(input instanceof Input.Receive(_, Message.AppendEntries _))) {
+                && !(input instanceof Input.Receive(var from, Message.AppendEntries ignored))) {
             return configurations.values().stream().map(Payload::of).toList();
         }
         int skipped =
-                input instanceof Input.Receive(_, Message.AppendEntries sent)
+                input instanceof Input.Receive(var unusedFrom, Message.AppendEntries sent)
                         ? (int) (append.entries().first() - sent.entries().first())
                         : 0;
         return payloads.subList(skipped, skipped + append.entries().count());

@@ -25,7 +25,7 @@ final class MembershipChangeSafety extends Invariant {
     @Nullable String onOutput(ClusterView sight, ShadowMember server, Input input, Output output) {
         if (!(output instanceof Output.Append append)
                 || append.entries().configurations().isEmpty()
-                || input instanceof Input.Receive(_, Message.AppendEntries _)) {
+                || input instanceof Input.Receive(var from, Message.AppendEntries ignored)) {
             return null;
         }
         long term = append.entries().term(append.entries().first());

@@ -20,7 +20,9 @@ final class SnapshotConsistency extends Invariant {
     /** Checks that an offered snapshot names the term and the configuration of its last entry. */
     @Override
     @Nullable String onOutput(ClusterView sight, ShadowMember server, Input input, Output output) {
-        if (!(output instanceof Output.Send(_, Message.InstallSnapshot(_, Snapshot offered)))) {
+        if (!(output
+                instanceof
+                Output.Send(var to, Message.InstallSnapshot(var term, Snapshot offered)))) {
             return null;
         }
         long index = offered.lastIncludedIndex();

@@ -27,15 +27,15 @@ final class FateIterator {
     static Fate draw(Choice choice, boolean garbage) {
         int landingCount = garbage ? LANDINGS.size() : LANDINGS.indexOf(Landing.GARBAGE);
         return switch (choice.below(MODES)) {
-            case 0 -> _ -> Landing.OLD;
-            case 1 -> _ -> Landing.NEW;
+            case 0 -> ignored -> Landing.OLD;
+            case 1 -> ignored -> Landing.NEW;
             case 2 -> share(choice, 0.5);
             case 3 -> share(choice, choice.unit());
-            default -> _ -> LANDINGS.get(choice.below(landingCount));
+            default -> ignored -> LANDINGS.get(choice.below(landingCount));
         };
     }
 
     private static Fate share(Choice choice, double share) {
-        return _ -> choice.happens(share) ? Landing.NEW : Landing.OLD;
+        return ignored -> choice.happens(share) ? Landing.NEW : Landing.OLD;
     }
 }

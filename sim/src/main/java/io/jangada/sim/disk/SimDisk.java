@@ -105,7 +105,7 @@ public final class SimDisk implements Disk {
     @FunctionalInterface
     public interface Faults {
         /** No faults and no latency. */
-        Faults NONE = (_, _) -> Fault.NONE;
+        Faults NONE = (unusedKind, unusedFile) -> Fault.NONE;
 
         /**
          * Returns the fault for the operation that is about to run. {@code file} is empty for
@@ -123,7 +123,7 @@ public final class SimDisk implements Disk {
     @FunctionalInterface
     public interface Later {
         /** Runs each completion before {@link SimDisk#submit} returns. */
-        Later AT_ONCE = (_, work) -> work.run();
+        Later AT_ONCE = (ignored, work) -> work.run();
 
         /** Runs {@code work} after {@code nanos} nanoseconds. */
         void after(long nanos, Runnable work);
@@ -238,7 +238,7 @@ public final class SimDisk implements Disk {
         Inode inode = directory.inode(file);
         switch (fault) {
             case IO_ERROR, NO_SPACE -> {
-                inode.failForce(random.happens(0.5), _ -> random.happens(0.5));
+                inode.failForce(random.happens(0.5), ignored -> random.happens(0.5));
                 throw fault == Fault.IO_ERROR
                         ? failed(fault, Kind.FORCE, file)
                         : noSpace(true, Kind.FORCE, file);
@@ -472,7 +472,7 @@ public final class SimDisk implements Disk {
 
     /** Returns an independent copy after the worst power cut: it holds only what is durable. */
     public SimDisk worst() {
-        return after(_ -> Landing.OLD);
+        return after(ignored -> Landing.OLD);
     }
 
     /** Returns an independent copy of the current content, all of it durable. */

@@ -61,7 +61,7 @@ final class CounterexampleBuilder {
         moves.forEachMove(
                 before,
                 new Move(),
-                (move, _, next) -> {
+                (move, effect, next) -> {
                     if (move.ordinal != ordinal) {
                         return true;
                     }

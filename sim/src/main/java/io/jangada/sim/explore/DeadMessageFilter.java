@@ -37,16 +37,15 @@ final class DeadMessageFilter {
                             || (hearsay && !awaitsVote(from, request.term(), envelope.to()));
             case Message.PreVote request ->
                     from.disk.term() >= terms && isPast(request.term(), from);
-            case Message.TimeoutNow _,
-                    Message.InstallSnapshot _,
-                    Message.FetchSnapshot _,
-                    Message.SnapshotChunk _,
-                    Message.ChangeMembers _,
-                    Message.ChangeMembersReply _,
-                    Message.ReadIndex _,
-                    Message.ReadIndexReply _,
-                    Message.Forward _ ->
-                    false;
+            case Message.TimeoutNow ignored -> false;
+            case Message.InstallSnapshot ignored -> false;
+            case Message.FetchSnapshot ignored -> false;
+            case Message.SnapshotChunk ignored -> false;
+            case Message.ChangeMembers ignored -> false;
+            case Message.ChangeMembersReply ignored -> false;
+            case Message.ReadIndex ignored -> false;
+            case Message.ReadIndexReply ignored -> false;
+            case Message.Forward ignored -> false;
         };
     }
 

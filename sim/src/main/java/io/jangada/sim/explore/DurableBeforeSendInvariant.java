@@ -26,7 +26,8 @@ final class DurableBeforeSendInvariant implements ModelInvariant.OfTransition {
 
     private static boolean isBackedByDisk(Message message, int to, ServerState sender) {
         return switch (message) {
-            case Message.PreVote _, Message.Forward _ -> true;
+            case Message.PreVote ignored -> true;
+            case Message.Forward ignored -> true;
             case Message.PreVoteReply(long term, boolean granted) ->
                     granted || hasTerm(sender, term);
             case Message.RequestVoteReply(long term, boolean granted) ->
@@ -35,18 +36,17 @@ final class DurableBeforeSendInvariant implements ModelInvariant.OfTransition {
             case Message.AppendEntries append -> hasVote(sender, append.term(), sender.self);
             case Message.Heartbeat heartbeat -> hasVote(sender, heartbeat.term(), sender.self);
             case Message.AppendAccepted(long term, long match) -> hasEntries(sender, term, match);
-            case Message.HeartbeatReply(long term, _, long match) ->
+            case Message.HeartbeatReply(long term, var round, long match) ->
                     hasEntries(sender, term, match);
-            case Message.AppendRejected _,
-                    Message.TimeoutNow _,
-                    Message.InstallSnapshot _,
-                    Message.FetchSnapshot _,
-                    Message.SnapshotChunk _,
-                    Message.ChangeMembers _,
-                    Message.ChangeMembersReply _,
-                    Message.ReadIndex _,
-                    Message.ReadIndexReply _ ->
-                    hasTerm(sender, message.term());
+            case Message.AppendRejected ignored -> hasTerm(sender, message.term());
+            case Message.TimeoutNow ignored -> hasTerm(sender, message.term());
+            case Message.InstallSnapshot ignored -> hasTerm(sender, message.term());
+            case Message.FetchSnapshot ignored -> hasTerm(sender, message.term());
+            case Message.SnapshotChunk ignored -> hasTerm(sender, message.term());
+            case Message.ChangeMembers ignored -> hasTerm(sender, message.term());
+            case Message.ChangeMembersReply ignored -> hasTerm(sender, message.term());
+            case Message.ReadIndex ignored -> hasTerm(sender, message.term());
+            case Message.ReadIndexReply ignored -> hasTerm(sender, message.term());
         };
     }
 

@@ -72,8 +72,8 @@ final class HistoryVariables {
     /** Returns the candidate for which this message implies a vote, or 0. */
     static int candidate(ModelMessage envelope) {
         return switch (envelope.message()) {
-            case Message.RequestVoteReply(_, boolean granted) -> granted ? envelope.to() : 0;
-            case Message.RequestVote _ -> envelope.from();
+            case Message.RequestVoteReply(var term, boolean granted) -> granted ? envelope.to() : 0;
+            case Message.RequestVote ignored -> envelope.from();
             default -> 0;
         };
     }

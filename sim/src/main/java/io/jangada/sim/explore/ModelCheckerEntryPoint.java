@@ -54,6 +54,6 @@ public final class ModelCheckerEntryPoint {
         }
         int depthMax = moves;
         return new ModelChecker(ModelBounds.parse(String.join(" ", bounds)), reductions)
-                .run((_, _, _, depth) -> depth < depthMax);
+                .run((states, transitions, queued, depth) -> depth < depthMax);
     }
 }

@@ -37,7 +37,7 @@ final class MoveGenerator {
         dead = new DeadMessageFilter(bounds.terms(), reductions.hearsay());
         next = new PackedState(bounds.servers());
         state = next;
-        visitor = (_, _, _) -> false;
+        visitor = (move, effect, unusedNext) -> false;
     }
 
     PackedState initial() {
@@ -175,11 +175,10 @@ final class MoveGenerator {
 
     private boolean isAboutVotes(int message) {
         return switch (servers.messages.value(message).message()) {
-            case Message.PreVote _,
-                    Message.PreVoteReply _,
-                    Message.RequestVote _,
-                    Message.RequestVoteReply _ ->
-                    true;
+            case Message.PreVote ignored -> true;
+            case Message.PreVoteReply ignored -> true;
+            case Message.RequestVote ignored -> true;
+            case Message.RequestVoteReply ignored -> true;
             default -> false;
         };
     }

@@ -72,7 +72,9 @@ final class ServerTransitions {
         identity = renamings.getFirst();
         states = new InternTable<>(ServerState::key, ServerState::renamed, renamings);
         messages = new InternTable<>(ServerTransitions::key, ModelMessage::renamed, renamings);
-        contents = new InternTable<>(ServerTransitions::key, (envelope, _) -> envelope, renamings);
+        contents =
+                new InternTable<>(
+                        ServerTransitions::key, (envelope, ignored) -> envelope, renamings);
     }
 
     private static byte[] key(ModelMessage envelope) {
@@ -269,15 +271,15 @@ final class ServerTransitions {
                                                 PackedEntry.all(append.entries())));
                 case Output.Send(ServerId to, Message message) ->
                         send(new ModelMessage(before.self, (int) to.value(), message));
-                case Output.Commit _ -> applied.add(output);
-                case Output.FetchSnapshot _,
-                        Output.Restore _,
-                        Output.ReadReady _,
-                        Output.Refuse _,
-                        Output.Reconfigured _,
-                        Output.ChangeEnded _,
-                        Output.Changed _,
-                        Output.TransferEnded _ -> {}
+                case Output.Commit ignored -> applied.add(output);
+                case Output.FetchSnapshot ignored -> {}
+                case Output.Restore ignored -> {}
+                case Output.ReadReady ignored -> {}
+                case Output.Refuse ignored -> {}
+                case Output.Reconfigured ignored -> {}
+                case Output.ChangeEnded ignored -> {}
+                case Output.Changed ignored -> {}
+                case Output.TransferEnded ignored -> {}
             }
         }
     }

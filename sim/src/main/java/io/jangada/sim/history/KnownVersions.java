@@ -28,7 +28,9 @@ final class KnownVersions {
     void add(long revision, List<KeyChange> changes) {
         knownRevisions.add(revision);
         for (KeyChange change : changes) {
-            versionsByKey.computeIfAbsent(change.key(), _ -> new TreeMap<>()).put(revision, change);
+            versionsByKey
+                    .computeIfAbsent(change.key(), ignored -> new TreeMap<>())
+                    .put(revision, change);
         }
     }
 
@@ -39,7 +41,9 @@ final class KnownVersions {
     void addIndeterminate(Operation operation) {
         indeterminateInvocations.add(operation.invoked());
         for (KeyChange change : operation.request().changes()) {
-            indeterminateByKey.computeIfAbsent(change.key(), _ -> new ArrayList<>()).add(operation);
+            indeterminateByKey
+                    .computeIfAbsent(change.key(), ignored -> new ArrayList<>())
+                    .add(operation);
         }
     }
 
@@ -104,13 +108,13 @@ final class KnownVersions {
     boolean recordRead(Read read, Operation reader) {
         KeyChange change = new KeyChange(read.key(), read.value());
         List<KeyChange> changes =
-                observedChanges.computeIfAbsent(read.modRevision(), _ -> new ArrayList<>());
+                observedChanges.computeIfAbsent(read.modRevision(), ignored -> new ArrayList<>());
         if (changes.contains(change)) {
             return true;
         }
         changes.add(change);
         versionsByKey
-                .computeIfAbsent(read.key(), _ -> new TreeMap<>())
+                .computeIfAbsent(read.key(), ignored -> new TreeMap<>())
                 .put(read.modRevision(), change);
         return hasIndeterminateWriter(changes, reader);
     }

@@ -53,8 +53,8 @@ public record Operation(int client, Request request, long invoked, Outcome outco
             case Outcome.Answered answered ->
                     "%s in [%d, %d] -> %s"
                             .formatted(prefix, invoked, answered.at(), answered.response());
-            case Outcome.Unknown _ -> "%s in [%d, ?]".formatted(prefix, invoked);
-            case Outcome.Failed _ -> "%s at %d, failed".formatted(prefix, invoked);
+            case Outcome.Unknown ignored -> "%s in [%d, ?]".formatted(prefix, invoked);
+            case Outcome.Failed ignored -> "%s at %d, failed".formatted(prefix, invoked);
         };
     }
 }

@@ -42,9 +42,9 @@ public record Response(long revision, boolean succeeded, int deleted, List<Read>
      */
     public boolean changed(Request request) {
         return switch (request) {
-            case Request.Put _ -> true;
-            case Request.Get _ -> false;
-            case Request.Delete _ -> deleted > 0;
+            case Request.Put ignored -> true;
+            case Request.Get ignored -> false;
+            case Request.Delete ignored -> deleted > 0;
             case Request.Txn txn -> succeeded && !txn.then().isEmpty();
         };
     }

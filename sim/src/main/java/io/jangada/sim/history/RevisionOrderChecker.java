@@ -114,7 +114,9 @@ public final class RevisionOrderChecker {
         for (Operation operation : operations) {
             if (operation.isIndeterminateWrite()) {
                 List<KeyChange> changes = KeyChange.sortedByKey(operation.request().changes());
-                indeterminate.computeIfAbsent(changes, _ -> new ArrayDeque<>()).add(operation);
+                indeterminate
+                        .computeIfAbsent(changes, ignored -> new ArrayDeque<>())
+                        .add(operation);
             }
         }
         long last = History.FIRST_REVISION;

@@ -12,7 +12,7 @@ final class SequentialStore {
      */
     static Response respond(Request request, Function<String, Read> current, long revision) {
         return switch (request) {
-            case Request.Put _ -> Response.written(revision + 1);
+            case Request.Put ignored -> Response.written(revision + 1);
             case Request.Get get -> Response.read(revision, current.apply(get.key()));
             case Request.Delete delete -> {
                 int keys = current.apply(delete.key()).value() == null ? 0 : 1;

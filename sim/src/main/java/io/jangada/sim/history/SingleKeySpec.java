@@ -38,8 +38,8 @@ final class SingleKeySpec implements SequentialSpec<SingleKeySpec.State> {
         }
         return switch (request) {
             case Request.Put put -> new State(revision, put.value(), revision);
-            case Request.Get _ -> read(state, revision, response);
-            case Request.Delete _ ->
+            case Request.Get ignored -> read(state, revision, response);
+            case Request.Delete ignored ->
                     changed == (state.value != null) ? new State(revision, null, 0) : null;
             case Request.Txn txn ->
                     throw new IllegalArgumentException(
@@ -50,8 +50,8 @@ final class SingleKeySpec implements SequentialSpec<SingleKeySpec.State> {
     private static State applyUnknownOutcome(State state, Request request) {
         return switch (request) {
             case Request.Put put -> new State(state.floor + 1, put.value(), NOT_KNOWN);
-            case Request.Get _ -> state;
-            case Request.Delete _ ->
+            case Request.Get ignored -> state;
+            case Request.Delete ignored ->
                     state.value == null ? state : new State(state.floor + 1, null, 0);
             case Request.Txn txn ->
                     throw new IllegalArgumentException(

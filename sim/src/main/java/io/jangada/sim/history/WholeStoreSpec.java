@@ -45,7 +45,7 @@ final class WholeStoreSpec implements SequentialSpec<WholeStoreSpec.State> {
                 }
                 for (Read read : response.reads()) {
                     observedChanges
-                            .computeIfAbsent(read.modRevision(), _ -> new HashSet<>())
+                            .computeIfAbsent(read.modRevision(), ignored -> new HashSet<>())
                             .add(new KeyChange(read.key(), read.value()));
                 }
             }

@@ -78,7 +78,7 @@ final class CheckedReplica implements StateMachine<Result> {
 
     @Override
     public void applyWithoutResult(long index, Bytes logEntry) {
-        var _ = log.apply(index, logEntry);
+        var unused = log.apply(index, logEntry);
         database.applyWithoutResult(index, ReferenceLog.command(logEntry));
     }
 

@@ -38,7 +38,8 @@ final class CompactionSweepCheck {
                         Caller.MEMBER, new Compact(log.latest().store().revision()));
         membersLeft = cluster.members();
         for (int member = 0; member < cluster.members(); member++) {
-            cluster.submit(member, log.register(compaction, ResultLimit.USUAL).encode(), _ -> {});
+            cluster.submit(
+                    member, log.register(compaction, ResultLimit.USUAL).encode(), ignored -> {});
             pollLater(member, 1);
         }
     }

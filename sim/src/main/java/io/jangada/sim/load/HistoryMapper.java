@@ -61,9 +61,9 @@ final class HistoryMapper {
     private static Compare compare(Condition condition) {
         Span span = span(condition.key());
         return switch (condition) {
-            case Condition.Modified(_, long revision) ->
+            case Condition.Modified(var key, long revision) ->
                     Compare.of(span, Compare.Target.MOD, Compare.Relation.EQUAL, revision);
-            case Condition.Valued(_, String value) ->
+            case Condition.Valued(var key, String value) ->
                     Compare.of(span, Compare.Relation.EQUAL, Value.of(value));
         };
     }
@@ -76,10 +76,14 @@ final class HistoryMapper {
             case Result.RangeResult range ->
                     Response.read(range.revision(), read(request.keys().getFirst(), range));
             case Result.TxnResult txn -> txn(request, txn);
-            case Result.CompactResult _, Result.Done _, Refusal _ ->
-                    throw new IllegalStateException(
-                            request + " received an unexpected result: " + result);
+            case Result.CompactResult ignored -> throw unexpected(request, result);
+            case Result.Done ignored -> throw unexpected(request, result);
+            case Refusal ignored -> throw unexpected(request, result);
         };
+    }
+
+    private static IllegalStateException unexpected(Request request, Result result) {
+        return new IllegalStateException(request + " received an unexpected result: " + result);
     }
 
     private static Response txn(Request request, Result.TxnResult result) {

@@ -171,8 +171,8 @@ public final class KeyValueLoad implements Workload<Result> {
             return sentence;
         }
         return switch (search()) {
-            case Wgl.Verdict.Linearizable _ -> null;
-            case Wgl.Verdict.Unknown _ -> {
+            case Wgl.Verdict.Linearizable ignored -> null;
+            case Wgl.Verdict.Unknown ignored -> {
                 undecided = true;
                 yield null;
             }

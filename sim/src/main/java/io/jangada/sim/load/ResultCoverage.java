@@ -51,7 +51,7 @@ final class ResultCoverage {
                     reporter.count(DatabaseCase.NESTED_TRANSACTION_RAN);
                 }
             }
-            case Result.CompactResult _ -> reporter.count(DatabaseCase.COMPACTION);
+            case Result.CompactResult ignored -> reporter.count(DatabaseCase.COMPACTION);
             case Refusal.COMPACTED -> reporter.count(DatabaseCase.REVISION_WAS_COMPACTED);
             case Refusal.NOT_KEEPER -> reporter.count(DatabaseCase.STALE_LEASE_KEEPER_REFUSED);
             case Refusal.PERMISSION_DENIED -> reporter.count(DatabaseCase.PERMISSION_DENIED);

@@ -54,7 +54,8 @@ record ResultLimit(long bytesMax) {
 
     private static long bytes(Result result) {
         return switch (result) {
-            case Result.PutResult(_, KeyValue prev) when prev != null -> bytes(List.of(prev));
+            case Result.PutResult(var revision, KeyValue prev) when prev != null ->
+                    bytes(List.of(prev));
             case Result.DeleteResult delete -> bytes(delete.prevs());
             case Result.RangeResult range -> bytes(range.kvs());
             case Result.TxnResult txn -> txn.results().stream().mapToLong(ResultLimit::bytes).sum();

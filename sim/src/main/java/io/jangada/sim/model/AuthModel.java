@@ -136,18 +136,22 @@ public final class AuthModel {
             return Refusal.INVALID_AUTH_MANAGEMENT;
         }
         return switch (command) {
-            case AuthCommand.Enable _ when !passwords.containsKey(ROOT) -> Refusal.NO_ROOT_USER;
-            case AuthCommand.Enable _ -> unless(isRoot(ROOT), Refusal.NO_ROOT_ROLE);
-            case AuthCommand.Disable _ -> null;
-            case AuthCommand.AddUser(var user, _) when user.isEmpty() -> Refusal.USER_EMPTY;
-            case AuthCommand.AddUser(var user, _) ->
+            case AuthCommand.Enable ignored when !passwords.containsKey(ROOT) ->
+                    Refusal.NO_ROOT_USER;
+            case AuthCommand.Enable ignored -> unless(isRoot(ROOT), Refusal.NO_ROOT_ROLE);
+            case AuthCommand.Disable ignored -> null;
+            case AuthCommand.AddUser(var user, var hash) when user.isEmpty() -> Refusal.USER_EMPTY;
+            case AuthCommand.AddUser(var user, var hash) ->
                     unless(!passwords.containsKey(user), Refusal.USER_EXISTS);
             case AuthCommand.DeleteUser(var user) -> requireUser(user);
-            case AuthCommand.ChangePassword(var user, _) -> requireUser(user);
-            case AuthCommand.GrantRole(var user, _) when !passwords.containsKey(user) ->
+            case AuthCommand.ChangePassword(var user, var hash) -> requireUser(user);
+            case AuthCommand.GrantRole(var user, var unusedRole)
+                    when !passwords.containsKey(user) ->
                     Refusal.USER_NOT_FOUND;
-            case AuthCommand.GrantRole(_, var role) -> role.equals(ROOT) ? null : requireRole(role);
-            case AuthCommand.RevokeRole(var user, _) when !passwords.containsKey(user) ->
+            case AuthCommand.GrantRole(var unusedUser, var role) ->
+                    role.equals(ROOT) ? null : requireRole(role);
+            case AuthCommand.RevokeRole(var user, var unusedRole)
+                    when !passwords.containsKey(user) ->
                     Refusal.USER_NOT_FOUND;
             case AuthCommand.RevokeRole(var user, var role) ->
                     unless(rolesOf(user).contains(role), Refusal.ROLE_NOT_GRANTED);
@@ -155,13 +159,14 @@ public final class AuthModel {
             case AuthCommand.AddRole(var role) ->
                     unless(!roles.contains(role), Refusal.ROLE_EXISTS);
             case AuthCommand.DeleteRole(var role) -> requireRole(role);
-            case AuthCommand.GrantPermission(var role, _) when !roles.contains(role) ->
+            case AuthCommand.GrantPermission(var role, var permission) when !roles.contains(role) ->
                     Refusal.ROLE_NOT_FOUND;
-            case AuthCommand.GrantPermission(_, Permission(Span span, _)) ->
+            case AuthCommand.GrantPermission(var unusedRole, Permission(Span span, var type)) ->
                     unless(
                             !span.key().isEmpty() && !SpanModel.isEmpty(span),
                             Refusal.INVALID_AUTH_MANAGEMENT);
-            case AuthCommand.RevokePermission(var role, _) when !roles.contains(role) ->
+            case AuthCommand.RevokePermission(var role, var unusedSpan)
+                    when !roles.contains(role) ->
                     Refusal.ROLE_NOT_FOUND;
             case AuthCommand.RevokePermission(var role, var span) ->
                     unless(
@@ -191,8 +196,8 @@ public final class AuthModel {
     /** These commands succeed without a new auth revision. */
     private boolean isRedundant(AuthCommand command) {
         return switch (command) {
-            case AuthCommand.Enable _ -> enabled;
-            case AuthCommand.Disable _ -> !enabled;
+            case AuthCommand.Enable ignored -> enabled;
+            case AuthCommand.Disable ignored -> !enabled;
             case AuthCommand.GrantRole(var user, var role) -> rolesOf(user).contains(role);
             default -> false;
         };
@@ -200,8 +205,8 @@ public final class AuthModel {
 
     private void change(AuthCommand command) {
         switch (command) {
-            case AuthCommand.Enable _ -> enabled = true;
-            case AuthCommand.Disable _ -> enabled = false;
+            case AuthCommand.Enable ignored -> enabled = true;
+            case AuthCommand.Disable ignored -> enabled = false;
             case AuthCommand.AddUser(var user, var hash) -> passwords.put(user, hash);
             case AuthCommand.DeleteUser(var user) -> {
                 passwords.remove(user);

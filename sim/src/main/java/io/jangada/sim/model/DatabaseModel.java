@@ -98,12 +98,15 @@ public final class DatabaseModel {
     private @Nullable Refusal authorize(Caller caller, Command command) {
         return switch (command) {
             case Operation operation -> check(caller, needs(operation));
-            case LeaseGrant _ -> auth.checkAuthenticated(caller);
+            case LeaseGrant ignored -> auth.checkAuthenticated(caller);
             case LeaseRevoke(long id, long keeper) when keeper == 0 ->
                     authorizeLease(caller, id, Permission.Type.WRITE);
-            case Compact _, Disarm _ -> auth.checkRoot(caller);
+            case Compact ignored -> auth.checkRoot(caller);
+            case Disarm ignored -> auth.checkRoot(caller);
             // Only a leader proposes these, and it has no user.
-            case LeaseRevoke _, LeaseKeeper _, LeaseCheckpoint _ -> null;
+            case LeaseRevoke ignored -> null;
+            case LeaseKeeper ignored -> null;
+            case LeaseCheckpoint ignored -> null;
         };
     }
 

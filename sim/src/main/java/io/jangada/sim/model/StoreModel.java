@@ -182,7 +182,7 @@ public final class StoreModel {
                 require(keeper == leaseKeeper, Refusal.NOT_KEEPER);
                 remaining.forEach(this::checkpoint);
             }
-            case Disarm _ -> {}
+            case Disarm ignored -> {}
         }
         return new Result.Done(pendingRevision());
     }

@@ -1,17 +1,13 @@
 package io.jangada.sim.mutants;
 
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.lang.classfile.Attributes;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassModel;
-import java.lang.classfile.FieldModel;
-import java.lang.classfile.MethodModel;
-import java.lang.reflect.AccessFlag;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /**
@@ -25,42 +21,26 @@ final class ClassSignatures {
     static boolean areUnchanged(Path folder, ClassLoader others) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
-                ClassModel type = ClassFile.of().parse(file);
-                String name = type.thisClass().asInternalName() + ".class";
-                try (InputStream other = others.getResourceAsStream(name)) {
-                    if (other == null
-                            || !signatureOf(type)
-                                    .equals(
-                                            signatureOf(
-                                                    ClassFile.of().parse(other.readAllBytes())))) {
-                        return false;
-                    }
+                String name = folder.relativize(file).toString().replace(File.separatorChar, '/');
+                URL other = others.getResource(name);
+                if (other == null
+                        || !signatureOf(file.toString()).equals(signatureOf(other.toString()))) {
+                    return false;
                 }
             }
         }
         return true;
     }
 
-    private static List<Object> signatureOf(ClassModel type) {
-        List<Object> signature = new ArrayList<>();
-        type.superclass().ifPresent(parent -> signature.add(parent.asSymbol()));
-        type.interfaces().forEach(parent -> signature.add(parent.asSymbol()));
-        for (FieldModel field : type.fields()) {
-            if (!field.flags().has(AccessFlag.PRIVATE)) {
-                signature.add(field.flags().flagsMask());
-                signature.add(field.fieldName().stringValue());
-                signature.add(field.fieldTypeSymbol());
-                field.findAttribute(Attributes.constantValue())
-                        .ifPresent(value -> signature.add(value.constant().constantValue()));
-            }
+    private static String signatureOf(String classFile) throws IOException {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        ToolProvider javap =
+                ToolProvider.findFirst("javap")
+                        .orElseThrow(() -> new IOException("mutants need a JDK with javap"));
+        if (javap.run(out, out, "-package", "-constants", classFile) != 0) {
+            throw new IOException("javap cannot read " + classFile + ": " + text);
         }
-        for (MethodModel method : type.methods()) {
-            if (!method.flags().has(AccessFlag.PRIVATE)) {
-                signature.add(method.flags().flagsMask());
-                signature.add(method.methodName().stringValue());
-                signature.add(method.methodTypeSymbol());
-            }
-        }
-        return signature;
+        return text.toString();
     }
 }

@@ -16,10 +16,10 @@ public record MutantResult(String id, String title, String expected, MutantVerdi
     /** Returns whether a mutant was killed or skipped, or the unmutated code passed. */
     public boolean isSuccess() {
         return switch (verdict) {
-            case MutantVerdict.Killed _ -> !id.equals(UNMUTATED);
-            case MutantVerdict.Survived _ -> id.equals(UNMUTATED);
-            case MutantVerdict.Skipped _ -> true;
-            case MutantVerdict.Broken _ -> false;
+            case MutantVerdict.Killed ignored -> !id.equals(UNMUTATED);
+            case MutantVerdict.Survived ignored -> id.equals(UNMUTATED);
+            case MutantVerdict.Skipped ignored -> true;
+            case MutantVerdict.Broken ignored -> false;
         };
     }
 

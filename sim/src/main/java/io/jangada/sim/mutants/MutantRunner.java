@@ -108,7 +108,7 @@ public final class MutantRunner {
             if (taken > 0) {
                 runs.putIfAbsent(what, mutant);
                 seeds.merge(what, (int) taken, Math::max);
-                known.computeIfAbsent(what, _ -> new TreeSet<>()).addAll(knownSeeds(mutant));
+                known.computeIfAbsent(what, ignored -> new TreeSet<>()).addAll(knownSeeds(mutant));
             }
         }
         // Share one class loader, so that the JIT compiles the unmutated code only once.

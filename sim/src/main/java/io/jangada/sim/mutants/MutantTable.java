@@ -59,9 +59,9 @@ public final class MutantTable {
                         String.valueOf(survived.seeds()),
                         seconds(survived.nanos()));
             }
-            case MutantVerdict.Skipped _ ->
+            case MutantVerdict.Skipped ignored ->
                     List.of(row.id(), brief, row.expected(), "skipped", "", "");
-            case MutantVerdict.Broken _ ->
+            case MutantVerdict.Broken ignored ->
                     List.of(row.id(), brief, row.expected(), "BROKEN", "", "");
         };
     }
@@ -85,7 +85,7 @@ public final class MutantTable {
         return switch (row.verdict()) {
             case MutantVerdict.Killed killed ->
                     "false alarm in " + row.title() + ": " + killed.message();
-            case MutantVerdict.Survived _ -> row.id() + " SURVIVED: " + row.title();
+            case MutantVerdict.Survived ignored -> row.id() + " SURVIVED: " + row.title();
             case MutantVerdict.Skipped waiting -> row.id() + " is skipped: " + waiting.reason();
             case MutantVerdict.Broken broken -> row.id() + " is broken: " + broken.message();
         };

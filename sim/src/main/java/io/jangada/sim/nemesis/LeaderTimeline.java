@@ -49,21 +49,22 @@ final class LeaderTimeline implements Witness {
     public void stepped(ServerId id, Raft raft, Input input, List<Output> outputs) {
         for (Output output : outputs) {
             switch (output) {
-                case Output.Changed(var role, var term, _) -> onRoleChange(id, role, term);
-                case Output.Commit _, Output.ReadReady _ -> onServe(id);
-                case Output.Send(_, var message) -> {
+                case Output.Changed(var role, var term, var leader) -> onRoleChange(id, role, term);
+                case Output.Commit ignored -> onServe(id);
+                case Output.ReadReady ignored -> onServe(id);
+                case Output.Send(var to, var message) -> {
                     if (message instanceof Message.ReadIndexReply) {
                         onServe(id);
                     }
                 }
-                case Output.SaveHardState _,
-                        Output.Append _,
-                        Output.FetchSnapshot _,
-                        Output.Restore _,
-                        Output.Refuse _,
-                        Output.Reconfigured _,
-                        Output.ChangeEnded _,
-                        Output.TransferEnded _ -> {}
+                case Output.SaveHardState ignored -> {}
+                case Output.Append ignored -> {}
+                case Output.FetchSnapshot ignored -> {}
+                case Output.Restore ignored -> {}
+                case Output.Refuse ignored -> {}
+                case Output.Reconfigured ignored -> {}
+                case Output.ChangeEnded ignored -> {}
+                case Output.TransferEnded ignored -> {}
             }
         }
     }

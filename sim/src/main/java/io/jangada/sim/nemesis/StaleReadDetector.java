@@ -53,7 +53,7 @@ final class StaleReadDetector implements Workload<Result> {
                     long revision = KeyValueLoad.revision(machine);
                     return reads.add(new ObservedRead(invoked, member, cluster.now(), revision));
                 },
-                _ -> {});
+                ignored -> {});
         cluster.after(
                 INTERVAL_NANOS,
                 () -> {

@@ -30,8 +30,11 @@ final class MessageChannel {
     }
 
     void send(SentMessage envelope) {
-        undelivered.computeIfAbsent(key(envelope.message), _ -> new ArrayDeque<>()).add(envelope);
-        byKind.computeIfAbsent(envelope.message.getClass(), _ -> new ArrayList<>()).add(envelope);
+        undelivered
+                .computeIfAbsent(key(envelope.message), ignored -> new ArrayDeque<>())
+                .add(envelope);
+        byKind.computeIfAbsent(envelope.message.getClass(), ignored -> new ArrayList<>())
+                .add(envelope);
     }
 
     /**

@@ -107,7 +107,7 @@ public final class ScenarioWriter {
 
     private String command(int number, ExecutedStep executed) {
         return switch (executed.step()) {
-            case ScriptStep.Deliver _ -> delivery(number, executed.envelope());
+            case ScriptStep.Deliver ignored -> delivery(number, executed.envelope());
             case ScriptStep other -> command(other);
         };
     }
@@ -140,7 +140,8 @@ public final class ScenarioWriter {
                             + (saves == 0 ? "" : " saves " + saves)
                             + (entries == 0 ? "" : " entries " + entries)
                             + (suspect == 0 ? "" : " suspect " + suspect);
-            case ScriptStep.Deliver(var from, var at, _, _) -> "deliver " + from + " " + at;
+            case ScriptStep.Deliver(var from, var at, var message, var newer) ->
+                    "deliver " + from + " " + at;
         };
     }
 

@@ -83,7 +83,7 @@ public final class ScriptMinimizer {
         }
         List<ScriptStep> steps = new ArrayList<>(minimal.executedScript().steps());
         steps.replaceAll(step ->
-                step instanceof ScriptStep.Propose(var at, _)
+                step instanceof ScriptStep.Propose(var at, var sizes)
                         ? new ScriptStep.Propose(at, Sizes.of(1))
                         : step);
         tryCandidate(minimal.script().withSteps(steps));
@@ -100,7 +100,7 @@ public final class ScriptMinimizer {
     private void removeSteps() {
         StepScript script = minimal.executedScript();
         tryCandidate(script);
-        var _ =
+        var unused =
                 DeltaDebugger.minimize(
                         script.steps(), steps -> tryCandidate(minimal.script().withSteps(steps)));
     }

@@ -81,7 +81,7 @@ public final class ScriptRecorder implements Witness {
     }
 
     private RecordedServer serverOf(ServerId id) {
-        return members.computeIfAbsent(id, _ -> new RecordedServer());
+        return members.computeIfAbsent(id, ignored -> new RecordedServer());
     }
 
     private void markUnreproducible(String description) {
@@ -108,23 +108,22 @@ public final class ScriptRecorder implements Witness {
      */
     private @Nullable ScriptStep step(ServerId id, RecordedServer server, Input input) {
         return switch (input) {
-            case Input.Tick _,
-                    Input.Applied _,
-                    Input.SnapshotTaken _,
-                    Input.Compact _,
-                    Input.ChangeMembers _,
-                    Input.SnapshotReceived _ ->
-                    null;
+            case Input.Tick ignored -> null;
+            case Input.Applied ignored -> null;
+            case Input.SnapshotTaken ignored -> null;
+            case Input.Compact ignored -> null;
+            case Input.ChangeMembers ignored -> null;
+            case Input.SnapshotReceived ignored -> null;
             case Input.ElectionElapsed() -> new ScriptStep.Elapse(id);
             case Input.LeaderSilent() -> new ScriptStep.Silence(id);
             case Input.HeartbeatDue() -> new ScriptStep.Heartbeat(id);
             case Input.QuorumSilent() -> new ScriptStep.QuorumSilent(id);
             case Input.Receive(var from, var message) ->
                     new ScriptStep.Deliver(from, id, message, -1);
-            case Input.Propose(_, var sizes) -> new ScriptStep.Propose(id, sizes);
+            case Input.Propose(var unusedTicket, var sizes) -> new ScriptStep.Propose(id, sizes);
             // Leases depend on time, which scripts do not model.
-            case Input.Read(var ticket, _) -> new ScriptStep.Read(id, ticket);
-            case Input.Transfer(_, var to) -> new ScriptStep.Transfer(id, to);
+            case Input.Read(var ticket, var lease) -> new ScriptStep.Read(id, ticket);
+            case Input.Transfer(var unusedTicket, var to) -> new ScriptStep.Transfer(id, to);
             case Input.Lost(var peer) -> new ScriptStep.Lost(id, peer);
             case Input.HardStatePersisted(var hardState) -> {
                 int count = 0;
@@ -177,7 +176,7 @@ public final class ScriptRecorder implements Witness {
                 boolean last = each.equals(found.getLast());
                 recordStep(each, "", last ? outputs : List.of(), role);
             }
-        } else if (step instanceof ScriptStep.Deliver(var from, _, var message, _)) {
+        } else if (step instanceof ScriptStep.Deliver(var from, var at, var message, var newer)) {
             String when = sent.get(new MessageKey(from, id, message));
             if (when == null) {
                 markUnreproducible(
@@ -203,15 +202,15 @@ public final class ScriptRecorder implements Witness {
             case Output.Append append ->
                     server.appends.add(new PendingAppend(append.write(), append.entries()));
             case Output.Send(var to, var message) -> sent.put(new MessageKey(id, to, message), now);
-            case Output.Restore _ -> markUnreproducible(id + " restores a snapshot");
-            case Output.Commit _,
-                    Output.FetchSnapshot _,
-                    Output.ReadReady _,
-                    Output.Refuse _,
-                    Output.Reconfigured _,
-                    Output.ChangeEnded _,
-                    Output.Changed _,
-                    Output.TransferEnded _ -> {}
+            case Output.Restore ignored -> markUnreproducible(id + " restores a snapshot");
+            case Output.Commit ignored -> {}
+            case Output.FetchSnapshot ignored -> {}
+            case Output.ReadReady ignored -> {}
+            case Output.Refuse ignored -> {}
+            case Output.Reconfigured ignored -> {}
+            case Output.ChangeEnded ignored -> {}
+            case Output.Changed ignored -> {}
+            case Output.TransferEnded ignored -> {}
         }
     }
 

@@ -64,9 +64,9 @@ public sealed interface ScriptStep {
     static boolean concerns(ScriptStep step, ServerId server) {
         return step.at().equals(server)
                 || switch (step) {
-                    case Deliver(var from, _, _, _) -> from.equals(server);
-                    case Lost(_, var peer) -> peer.equals(server);
-                    case Transfer(_, var to) -> to.equals(server);
+                    case Deliver(var from, var at, var message, var newer) -> from.equals(server);
+                    case Lost(var at, var peer) -> peer.equals(server);
+                    case Transfer(var at, var to) -> to.equals(server);
                     default -> false;
                 };
     }
@@ -75,22 +75,22 @@ public sealed interface ScriptStep {
     static ScriptStep renamed(ScriptStep step, UnaryOperator<ServerId> name) {
         ServerId at = name.apply(step.at());
         return switch (step) {
-            case Elapse _ -> new Elapse(at);
-            case Campaign _ -> new Campaign(at);
-            case Silence _ -> new Silence(at);
-            case Heartbeat _ -> new Heartbeat(at);
-            case QuorumSilent _ -> new QuorumSilent(at);
-            case Lost(_, var peer) -> new Lost(at, name.apply(peer));
-            case Propose(_, var sizes) -> new Propose(at, sizes);
-            case Read(_, var ticket) -> new Read(at, ticket);
-            case Transfer(_, var to) -> new Transfer(at, name.apply(to));
-            case Hear(_, var term) -> new Hear(at, term);
-            case Deliver(var from, _, var message, var newer) ->
+            case Elapse ignored -> new Elapse(at);
+            case Campaign ignored -> new Campaign(at);
+            case Silence ignored -> new Silence(at);
+            case Heartbeat ignored -> new Heartbeat(at);
+            case QuorumSilent ignored -> new QuorumSilent(at);
+            case Lost(var unusedAt, var peer) -> new Lost(at, name.apply(peer));
+            case Propose(var unusedAt, var sizes) -> new Propose(at, sizes);
+            case Read(var unusedAt, var ticket) -> new Read(at, ticket);
+            case Transfer(var unusedAt, var to) -> new Transfer(at, name.apply(to));
+            case Hear(var unusedAt, var term) -> new Hear(at, term);
+            case Deliver(var from, var unusedAt, var message, var newer) ->
                     new Deliver(name.apply(from), at, message, newer);
-            case Save(_, var count) -> new Save(at, count);
-            case Force(_, var count) -> new Force(at, count);
-            case Crash _ -> new Crash(at);
-            case Reboot(_, var saves, var entries, var suspect) ->
+            case Save(var unusedAt, var count) -> new Save(at, count);
+            case Force(var unusedAt, var count) -> new Force(at, count);
+            case Crash ignored -> new Crash(at);
+            case Reboot(var unusedAt, var saves, var entries, var suspect) ->
                     new Reboot(at, saves, entries, suspect);
         };
     }

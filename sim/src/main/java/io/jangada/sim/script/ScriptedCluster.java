@@ -59,8 +59,8 @@ final class ScriptedCluster {
     }
 
     private MessageChannel channel(ServerId from, ServerId to) {
-        return channels.computeIfAbsent(from, _ -> new TreeMap<>())
-                .computeIfAbsent(to, _ -> new MessageChannel());
+        return channels.computeIfAbsent(from, ignored -> new TreeMap<>())
+                .computeIfAbsent(to, ignored -> new MessageChannel());
     }
 
     private ScriptedServer core(ServerId id) {
@@ -126,7 +126,7 @@ final class ScriptedCluster {
     /** Limits a disk step to the writes that are pending; returns null if nothing is left of it. */
     private @Nullable ScriptStep limitToPossible(ScriptStep step, ScriptedServer core) {
         return switch (step) {
-            case ScriptStep.Crash _ -> null;
+            case ScriptStep.Crash ignored -> null;
             case ScriptStep.Save(var at, var count) -> {
                 int most = Math.min(count, core.pendingHardStates());
                 yield most == 0 ? null : new ScriptStep.Save(at, most);
@@ -148,33 +148,36 @@ final class ScriptedCluster {
     private void execute(
             ScriptStep step, ScriptedServer core, List<Payload> payloads, List<Output> outputs) {
         switch (step) {
-            case ScriptStep.Elapse _ -> timeOut(core, outputs);
-            case ScriptStep.Campaign _ -> {
+            case ScriptStep.Elapse ignored -> timeOut(core, outputs);
+            case ScriptStep.Campaign ignored -> {
                 timeOut(core, outputs);
                 grantPreVotes(core, outputs);
             }
-            case ScriptStep.Silence _ -> step(core, new Input.LeaderSilent(), outputs);
-            case ScriptStep.Heartbeat _ -> step(core, new Input.HeartbeatDue(), outputs);
-            case ScriptStep.QuorumSilent _ -> step(core, new Input.QuorumSilent(), outputs);
-            case ScriptStep.Lost(_, var peer) -> step(core, new Input.Lost(peer), outputs);
-            case ScriptStep.Propose(_, var sizes) ->
+            case ScriptStep.Silence ignored -> step(core, new Input.LeaderSilent(), outputs);
+            case ScriptStep.Heartbeat ignored -> step(core, new Input.HeartbeatDue(), outputs);
+            case ScriptStep.QuorumSilent ignored -> step(core, new Input.QuorumSilent(), outputs);
+            case ScriptStep.Lost(var unusedAt, var peer) ->
+                    step(core, new Input.Lost(peer), outputs);
+            case ScriptStep.Propose(var unusedAt, var sizes) ->
                     step(core, new Input.Propose(1, sizes), uniquePayloads(sizes.count()), outputs);
-            case ScriptStep.Read(_, var ticket) -> step(core, new Input.Read(ticket), outputs);
-            case ScriptStep.Transfer(_, var to) -> step(core, new Input.Transfer(1, to), outputs);
+            case ScriptStep.Read(var unusedAt, var ticket) ->
+                    step(core, new Input.Read(ticket), outputs);
+            case ScriptStep.Transfer(var unusedAt, var to) ->
+                    step(core, new Input.Transfer(1, to), outputs);
             case ScriptStep.Hear(var at, var term) -> {
                 ServerId other = new ServerId(at.value() == 1 ? 2 : 1);
                 Message refused = new Message.RequestVoteReply(term, false);
                 step(core, new Input.Receive(other, refused), outputs);
             }
-            case ScriptStep.Deliver(var from, _, var message, _) ->
+            case ScriptStep.Deliver(var from, var unusedAt, var message, var newer) ->
                     step(core, new Input.Receive(from, message), payloads, outputs);
-            case ScriptStep.Save(_, var count) ->
+            case ScriptStep.Save(var unusedAt, var count) ->
                     collect(core, core.save(count), List.of(), outputs);
-            case ScriptStep.Force(_, var count) ->
+            case ScriptStep.Force(var unusedAt, var count) ->
                     collect(core, core.force(count), List.of(), outputs);
-            case ScriptStep.Reboot(_, var saves, var entries, var suspect) ->
+            case ScriptStep.Reboot(var unusedAt, var saves, var entries, var suspect) ->
                     core.reboot(saves, entries, suspect);
-            case ScriptStep.Crash _ -> {}
+            case ScriptStep.Crash ignored -> {}
         }
     }
 
@@ -227,7 +230,7 @@ final class ScriptedCluster {
                 List<Payload> bytes =
                         switch (message) {
                             case Message.AppendEntries append -> core.payloads(append.entries());
-                            case Message.Forward _ -> payloads;
+                            case Message.Forward ignored -> payloads;
                             default -> List.of();
                         };
                 SentMessage envelope =

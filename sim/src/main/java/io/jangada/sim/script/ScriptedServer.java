@@ -92,7 +92,7 @@ final class ScriptedServer {
         long suspect = suspectFrom == 0 ? whole.last() + 1 : suspectFrom;
         oracle.recovered(id, saved, whole, suspect);
         Start start = Start.of(id, members, saved, whole, suspect, firstToken);
-        return new Raft(start, settings, (min, _) -> min, Probes.NONE);
+        return new Raft(start, settings, (min, ignored) -> min, Probes.NONE);
     }
 
     List<Output> step(Input input, List<Payload> payloads) {

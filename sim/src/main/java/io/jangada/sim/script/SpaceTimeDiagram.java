@@ -109,7 +109,8 @@ public final class SpaceTimeDiagram {
 
     private void addStep(ExecutedStep executed) {
         ServerId at = executed.step().at();
-        if (executed.step() instanceof ScriptStep.Deliver(var from, _, var message, _)) {
+        if (executed.step()
+                instanceof ScriptStep.Deliver(var from, var unusedAt, var message, var newer)) {
             String sent = executed.sent().isEmpty() ? "" : ", sent at " + executed.sent();
             text(executed.when(), arrow(from, at), RaftTraceFormatter.format(message) + sent);
         } else {
@@ -137,8 +138,8 @@ public final class SpaceTimeDiagram {
 
     private static char symbol(Output output, char otherwise) {
         return switch (output) {
-            case Output.Commit _ -> 'C';
-            case Output.Changed(var role, _, _) ->
+            case Output.Commit ignored -> 'C';
+            case Output.Changed(var role, var term, var leader) ->
                     role == Standing.LEADER && otherwise != 'C' ? 'L' : otherwise;
             default -> otherwise;
         };
@@ -146,18 +147,21 @@ public final class SpaceTimeDiagram {
 
     private static char symbol(ScriptStep step) {
         return switch (step) {
-            case ScriptStep.Elapse _, ScriptStep.Campaign _ -> 'E';
-            case ScriptStep.Silence _, ScriptStep.QuorumSilent _ -> 's';
-            case ScriptStep.Heartbeat _ -> 'h';
-            case ScriptStep.Lost _ -> 'x';
-            case ScriptStep.Propose _ -> 'p';
-            case ScriptStep.Read _ -> 'r';
-            case ScriptStep.Transfer _ -> 't';
-            case ScriptStep.Hear _ -> '<';
-            case ScriptStep.Save _, ScriptStep.Force _ -> 'd';
-            case ScriptStep.Crash _ -> 'X';
-            case ScriptStep.Reboot _ -> 'O';
-            case ScriptStep.Deliver _ -> 'o';
+            case ScriptStep.Elapse ignored -> 'E';
+            case ScriptStep.Campaign ignored -> 'E';
+            case ScriptStep.Silence ignored -> 's';
+            case ScriptStep.QuorumSilent ignored -> 's';
+            case ScriptStep.Heartbeat ignored -> 'h';
+            case ScriptStep.Lost ignored -> 'x';
+            case ScriptStep.Propose ignored -> 'p';
+            case ScriptStep.Read ignored -> 'r';
+            case ScriptStep.Transfer ignored -> 't';
+            case ScriptStep.Hear ignored -> '<';
+            case ScriptStep.Save ignored -> 'd';
+            case ScriptStep.Force ignored -> 'd';
+            case ScriptStep.Crash ignored -> 'X';
+            case ScriptStep.Reboot ignored -> 'O';
+            case ScriptStep.Deliver ignored -> 'o';
         };
     }
 

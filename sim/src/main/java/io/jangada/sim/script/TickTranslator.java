@@ -74,7 +74,7 @@ final class TickTranslator {
 
     private Raft decoded(Bytes state) {
         try {
-            return Raft.decode(state, settings, (min, _) -> min, Probes.NONE);
+            return Raft.decode(state, settings, (min, ignored) -> min, Probes.NONE);
         } catch (Malformed malformed) {
             throw new IllegalStateException("a core's own encoding failed to decode", malformed);
         }
@@ -82,11 +82,11 @@ final class TickTranslator {
 
     private static Input input(ScriptStep step) {
         return switch (step) {
-            case ScriptStep.Silence _ -> new Input.LeaderSilent();
-            case ScriptStep.Elapse _ -> new Input.ElectionElapsed();
-            case ScriptStep.Heartbeat _ -> new Input.HeartbeatDue();
-            case ScriptStep.QuorumSilent _ -> new Input.QuorumSilent();
-            case ScriptStep.Lost(_, var peer) -> new Input.Lost(peer);
+            case ScriptStep.Silence ignored -> new Input.LeaderSilent();
+            case ScriptStep.Elapse ignored -> new Input.ElectionElapsed();
+            case ScriptStep.Heartbeat ignored -> new Input.HeartbeatDue();
+            case ScriptStep.QuorumSilent ignored -> new Input.QuorumSilent();
+            case ScriptStep.Lost(var at, var peer) -> new Input.Lost(peer);
             default -> throw new IllegalArgumentException("not a timer event: " + step);
         };
     }

@@ -83,7 +83,8 @@ public final class SceneShrinker {
     }
 
     private void reduceFaults() {
-        var _ = DeltaDebugger.minimize(smallest.troubles(), rest -> tryScene(smallest.with(rest)));
+        var unused =
+                DeltaDebugger.minimize(smallest.troubles(), rest -> tryScene(smallest.with(rest)));
     }
 
     private void reduceClientsAndKeys() {

@@ -114,7 +114,7 @@ public final class FileCorruptionRow implements ScoreboardRow {
         boolean[] armed = new boolean[1];
         SimDisk disk =
                 new SimDisk(
-                        (kind, _) -> {
+                        (kind, file) -> {
                             if (armed[0] && kind == Kind.FORCE) {
                                 throw new IllegalStateException("simulated power cut");
                             }

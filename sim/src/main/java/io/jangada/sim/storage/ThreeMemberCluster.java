@@ -66,7 +66,7 @@ final class ThreeMemberCluster {
         private RunningMember(ServerId id, Opening.Recovered storage) {
             this.id = id;
             StateMachine<Integer> machine =
-                    (_, command) -> {
+                    (ignored, command) -> {
                         applied.add(command.text());
                         return applied.size();
                     };
@@ -78,7 +78,7 @@ final class ThreeMemberCluster {
                             new QueueTransport(id),
                             () -> now,
                             new SeededRandomSource(),
-                            (_, _) -> {},
+                            (value, failure) -> {},
                             Member.Wakes.NONE,
                             Member.Instruments.NONE);
         }

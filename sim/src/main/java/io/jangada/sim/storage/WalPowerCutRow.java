@@ -119,7 +119,7 @@ public final class WalPowerCutRow implements ScoreboardRow {
             for (int sample = 0; sample < SAMPLES; sample++) {
                 Choice choice = KeyedRandom.of(change, where, sample);
                 int ways = sample % 2 == 0 ? 2 : LANDINGS.size();
-                Fate fate = _ -> LANDINGS.get(choice.below(ways));
+                Fate fate = ignored -> LANDINGS.get(choice.below(ways));
                 checkRecovery(disk, singleMember, model, where, fate, ways > 2, tally);
             }
             return;

@@ -179,7 +179,7 @@ final class BootHandshakes {
             }
             return;
         }
-        if (ruling instanceof Ruling.Refused(var cause, _, _)) {
+        if (ruling instanceof Ruling.Refused(var cause, var readmission, var byLeader)) {
             world.coverage().count("hello refused: " + cause);
             if (!mayBeRefused.test(from.number) && !from.corrupted) {
                 world.oracle()
@@ -214,7 +214,7 @@ final class BootHandshakes {
         host.crashPoints.beginAgentRun();
         try {
             return call.get();
-        } catch (DiskFaultModel.SimulatedCrash | UncheckedIOException _) {
+        } catch (DiskFaultModel.SimulatedCrash | UncheckedIOException ignored) {
             world.coverage().count("write of the boots cut off");
             host.diskFaults.clearFaulted();
             host.crashAndRestart(choice.happens(0.5), world.setup().core().heartbeat());

@@ -68,7 +68,7 @@ final class CrashRecoveryCheck {
     }
 
     private static boolean isAcknowledgement(Output output) {
-        return output instanceof Output.Send(_, var message)
+        return output instanceof Output.Send(var to, var message)
                 && (message instanceof Message.AppendAccepted
                         || message instanceof Message.RequestVoteReply);
     }
@@ -97,7 +97,7 @@ final class CrashRecoveryCheck {
     private SimDisk interruptedCopy(SimHost<?> host) {
         int[] left = {choice.below(OPERATIONS_MAX)};
         SimDisk failing =
-                host.disk.copy((_, _) -> {
+                host.disk.copy((kind, file) -> {
                     if (left[0]-- == 0) {
                         throw new DiskFaultModel.SimulatedCrash();
                     }
@@ -115,12 +115,10 @@ final class CrashRecoveryCheck {
     }
 
     private static boolean isSameState(Opening one, Opening other) {
-        return one instanceof Opening.Recovered(_, _, var hardState, var log, _, long suspect, _, _)
-                && other
-                        instanceof
-                        Opening.Recovered(_, _, var second, var again, _, long from, _, _)
-                && hardState.equals(second)
-                && log.equals(again)
-                && suspect == from;
+        return one instanceof Opening.Recovered first
+                && other instanceof Opening.Recovered second
+                && first.hardState().equals(second.hardState())
+                && first.log().equals(second.log())
+                && first.suspectFrom() == second.suspectFrom();
     }
 }

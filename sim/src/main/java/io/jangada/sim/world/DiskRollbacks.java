@@ -123,7 +123,7 @@ final class DiskRollbacks {
         BootClaim then = handshakes.guard(host).claim();
         // With these starts, the copy's epoch can equal or exceed the one that the peers remember.
         for (int left = choice.below(EXTRA_BOOTS_MAX); left > 0; left--) {
-            BootGuard _ = boot(older, handshakes.identity(host));
+            BootGuard unused = boot(older, handshakes.identity(host));
         }
         host.crashAndRestart(false, choice.between(1, electionTimeout()));
         await(() -> hasEveryPeerSeen(host, then, 1), () -> replace(host, Kind.ROLLED_BACK, older));
@@ -150,7 +150,7 @@ final class DiskRollbacks {
         Identity foreign =
                 Identity.expected(
                         OTHER_CLUSTER_ID, host.id, choice.bits() | 1, own.initialCluster());
-        Opening _ = Recovery.open(other, foreign, false, world.setup().limits());
+        Opening unused = Recovery.open(other, foreign, false, world.setup().limits());
         if (host.open(other.copy()) instanceof Opening.Recovered) {
             world.oracle().report("B3", host.id + " started on a disk of another cluster");
         }
@@ -185,7 +185,7 @@ final class DiskRollbacks {
             world.oracle().report("B3", "%s accepted %s of %s".formatted(peer.id, what, host.id));
         }
         world.coverage().count("hello of a second copy not accepted");
-        boolean _ = copy.onRuling(ruling);
+        boolean unused = copy.onRuling(ruling);
         return true;
     }
 
@@ -235,7 +235,7 @@ final class DiskRollbacks {
                 Members current = member.members();
                 Members next = Readmissions.with(current, host.id, readmission);
                 if (!next.equals(current)) {
-                    var _ = member.changeMembers(current, next);
+                    var unused = member.changeMembers(current, next);
                 }
                 crashLeaderSoon();
             }
@@ -287,7 +287,8 @@ final class DiskRollbacks {
         }
         boolean votes =
                 switch (frame.message()) {
-                    case Message.PreVote _, Message.RequestVote _ -> true;
+                    case Message.PreVote ignored -> true;
+                    case Message.RequestVote ignored -> true;
                     case Message.PreVoteReply reply -> reply.granted();
                     case Message.RequestVoteReply reply -> reply.granted();
                     default -> false;

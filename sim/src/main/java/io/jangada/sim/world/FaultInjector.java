@@ -72,14 +72,14 @@ final class FaultInjector<R> {
     private boolean apply(Trouble fault) {
         long now = world.eventQueue().now();
         return switch (fault) {
-            case Trouble.Crash(_, int member, long down) -> {
+            case Trouble.Crash(var at, int member, long down) -> {
                 boolean up = host(member).isUp();
                 restartAfter(down, host(member));
                 host(member).crash();
                 yield up;
             }
             case Trouble.PowerCut cut -> powerCut(cut);
-            case Trouble.CutOffStart(_, int member, int operations) -> {
+            case Trouble.CutOffStart(var at, int member, int operations) -> {
                 cutOffStart(host(member), operations);
                 yield true;
             }
@@ -94,37 +94,36 @@ final class FaultInjector<R> {
                 new SnapshotTransferFault(world, host(interrupt.member()), interrupt).begin();
                 yield true;
             }
-            case Trouble.Pause(_, int member, long length) -> {
+            case Trouble.Pause(var at, int member, long length) -> {
                 host(member).pauseUntil(now + length);
                 yield host(member).isUp();
             }
-            case Trouble.Drift(_, int member, double rate) -> {
+            case Trouble.Drift(var at, int member, double rate) -> {
                 host(member).clock.setRate(now, rate);
                 yield true;
             }
-            case Trouble.Leap(_, int member, long by) -> {
+            case Trouble.Leap(var at, int member, long by) -> {
                 host(member).clock.jump(now, by);
                 yield host(member).isUp();
             }
-            case Trouble.Cut _, Trouble.Clog _, Trouble.Reset _, Trouble.Storm _ ->
-                    injectNetworkFault(fault, now);
-            case Trouble.SlowDisk _,
-                    Trouble.DiskFault _,
-                    Trouble.NthFault _,
-                    Trouble.FullDisk _ -> {
-                injectDiskFault(fault, now);
-                yield false;
-            }
-            case Trouble.Rot(_, int member) -> {
+            case Trouble.Cut ignored -> injectNetworkFault(fault, now);
+            case Trouble.Clog ignored -> injectNetworkFault(fault, now);
+            case Trouble.Reset ignored -> injectNetworkFault(fault, now);
+            case Trouble.Storm ignored -> injectNetworkFault(fault, now);
+            case Trouble.SlowDisk ignored -> injectDiskFault(fault, now);
+            case Trouble.DiskFault ignored -> injectDiskFault(fault, now);
+            case Trouble.NthFault ignored -> injectDiskFault(fault, now);
+            case Trouble.FullDisk ignored -> injectDiskFault(fault, now);
+            case Trouble.Rot(var at, int member) -> {
                 SimHost<R> host = host(member);
                 host.corruptOnNextStart = true;
                 host.crash();
                 restartAfter(world.setup().core().electionTimeoutMin(), host);
                 yield true;
             }
-            case Trouble.Transfer(_, int member) -> transfer(member);
+            case Trouble.Transfer(var at, int member) -> transfer(member);
             case Trouble.Change change -> change(change);
-            case Trouble.Read(_, int member) -> read(host(member).member());
+            case Trouble.Read(var at, int member) -> read(host(member).member());
             case Trouble.Elected elected -> waiting.add(elected);
         };
     }
@@ -161,19 +160,21 @@ final class FaultInjector<R> {
         }
     }
 
-    private void injectDiskFault(Trouble fault, long now) {
+    /** Returns false: a disk fault takes effect only when the member next uses its disk. */
+    private boolean injectDiskFault(Trouble fault, long now) {
         switch (fault) {
-            case Trouble.SlowDisk(_, long length, int member, double times) ->
+            case Trouble.SlowDisk(var at, long length, int member, double times) ->
                     host(member).diskFaults.slowDown(times, now + length);
             case Trouble.DiskFault diskFault -> {
                 host(diskFault.member()).corrupted |= diskFault.isSilent();
                 host(diskFault.member()).diskFaults.add(diskFault);
             }
             case Trouble.NthFault nth -> host(nth.member()).diskFaults.add(nth);
-            case Trouble.FullDisk(_, long length, int member) ->
+            case Trouble.FullDisk(var at, long length, int member) ->
                     host(member).diskFaults.setFullUntil(now + length);
             default -> throw new IllegalArgumentException(fault + " is not a disk fault");
         }
+        return false;
     }
 
     private boolean injectNetworkFault(Trouble fault, long now) {
@@ -186,17 +187,22 @@ final class FaultInjector<R> {
                 }
                 yield !cut.links().isEmpty();
             }
-            case Trouble.Clog(_, long length, int one, int other) -> {
+            case Trouble.Clog(var at, long length, int one, int other) -> {
                 network.clog(one - 1, other - 1, now + length);
                 yield host(one).isUp() && host(other).isUp();
             }
-            case Trouble.Reset(_, int one, int other) -> {
+            case Trouble.Reset(var at, int one, int other) -> {
                 network.reset(one - 1, other - 1);
                 host(one).connectionLost(host(other).id);
                 host(other).connectionLost(host(one).id);
                 yield host(one).isUp() && host(other).isUp();
             }
-            case Trouble.Storm(_, long length, double loss, double duplicates, double delays) -> {
+            case Trouble.Storm(
+                            var at,
+                            long length,
+                            double loss,
+                            double duplicates,
+                            double delays) -> {
                 network.storm(loss, duplicates, delays, now + length);
                 yield true;
             }
@@ -224,7 +230,7 @@ final class FaultInjector<R> {
             return false;
         }
         world.coverage().count("change " + change.what());
-        var _ =
+        var unused =
                 target.changeMembers(now, next)
                         .thenAccept(outcome -> {
                             world.trace("!", change.what(), "ends", outcome);
@@ -243,7 +249,7 @@ final class FaultInjector<R> {
 
     private static boolean read(@Nullable Member<?> target) {
         if (target != null) {
-            var _ = target.read(ReadMode.LEASE);
+            var unused = target.read(ReadMode.LEASE);
         }
         return target != null;
     }
@@ -253,7 +259,7 @@ final class FaultInjector<R> {
         for (SimHost<R> host : world.hosts()) {
             var running = host.member();
             if (running != null && host.isLeader()) {
-                var _ = running.transferLeadership(host(member).id);
+                var unused = running.transferLeadership(host(member).id);
                 requested = true;
             }
         }

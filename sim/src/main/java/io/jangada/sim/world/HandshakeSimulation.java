@@ -159,7 +159,7 @@ final class HandshakeSimulation {
      * others could not tell the two apart.
      */
     private void helloFromEmptyDirectory(Endpoint original) {
-        Endpoint empty = wiped.computeIfAbsent(original.id, _ -> emptied(original));
+        Endpoint empty = wiped.computeIfAbsent(original.id, ignored -> emptied(original));
         boolean leadsItself = first.equals(Members.of(empty.id));
         if (leadsItself) {
             empty.committed(empty.handshake.commitIndex() + WIPED_FOUNDER_ENTRIES, true);

@@ -114,7 +114,7 @@ final class HealingPhase<R> {
                         if (member != null
                                 && !served.contains(host.number)
                                 && inFlight.add(host.number)) {
-                            var _ =
+                            var unused =
                                     member.read(ReadMode.READ_INDEX)
                                             .thenAccept(outcome -> {
                                                 inFlight.remove(host.number);

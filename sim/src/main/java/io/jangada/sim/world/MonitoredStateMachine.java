@@ -57,7 +57,7 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     @Override
     public void applyWithoutResult(long index, Bytes command) {
         if (workload.comparesResults()) {
-            R _ = apply(index, command);
+            R unused = apply(index, command);
         } else {
             machine.applyWithoutResult(index, command);
             record(index, command, 0);

@@ -97,8 +97,10 @@ final class SimNetwork {
 
     private static int connection(Frame frame) {
         return switch (frame.message()) {
-            case Message.AppendEntries _, Message.Forward _ -> 0;
-            case Message.FetchSnapshot _, Message.SnapshotChunk _ -> 2;
+            case Message.AppendEntries ignored -> 0;
+            case Message.Forward ignored -> 0;
+            case Message.FetchSnapshot ignored -> 2;
+            case Message.SnapshotChunk ignored -> 2;
             default -> 1;
         };
     }

@@ -68,7 +68,7 @@ final class SnapshotTransferFault {
             String own =
                     other.disk.files().stream()
                             .filter(file -> file.matches("manifest-[0-9a-f]{16}-[0-9a-f]{16}"))
-                            .reduce((_, last) -> last)
+                            .reduce((ignored, last) -> last)
                             .orElse(null);
             all &= own != null && (newest == null || newest.equals(own));
             newest = own;

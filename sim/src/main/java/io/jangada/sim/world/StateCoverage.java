@@ -46,7 +46,7 @@ final class StateCoverage {
     /** Returns the number of the input's type. Types are numbered as they first occur. */
     private int event(Input input) {
         Class<?> kind =
-                input instanceof Input.Receive(_, var message)
+                input instanceof Input.Receive(var from, var message)
                         ? message.getClass()
                         : input.getClass();
         int event = events.indexOf(kind);

@@ -148,8 +148,8 @@ public final class World<R> {
 
     private static boolean keepsLeasesSafe(Trouble fault) {
         return switch (fault) {
-            case Trouble.Leap _ -> false;
-            case Trouble.Drift(_, _, double rate) ->
+            case Trouble.Leap ignored -> false;
+            case Trouble.Drift(var at, var member, double rate) ->
                     rate >= LEASE_RATE_MIN && rate <= LEASE_RATE_MAX;
             default -> true;
         };
@@ -385,7 +385,7 @@ public final class World<R> {
                     }
                     for (Output output : outputs) {
                         switch (output) {
-                            case Output.Changed(var standing, var term, _) -> {
+                            case Output.Changed(var standing, var term, var leader) -> {
                                 trace(host.id, "is", standing, "in term", term);
                                 if (standing == Standing.LEADER) {
                                     leaders++;
@@ -408,11 +408,11 @@ public final class World<R> {
                             }
                             case Output.FetchSnapshot fetch ->
                                     host.crashPoints.onFetchSnapshot(fetch.snapshot());
-                            case Output.Send _,
-                                    Output.ReadReady _,
-                                    Output.Refuse _,
-                                    Output.ChangeEnded _,
-                                    Output.TransferEnded _ -> {}
+                            case Output.Send ignored -> {}
+                            case Output.ReadReady ignored -> {}
+                            case Output.Refuse ignored -> {}
+                            case Output.ChangeEnded ignored -> {}
+                            case Output.TransferEnded ignored -> {}
                         }
                     }
                 });
@@ -560,7 +560,7 @@ public final class World<R> {
                             member.read(mode()),
                             outcome -> {
                                 switch (outcome) {
-                                    case ReadOutcome.Ready _ ->
+                                    case ReadOutcome.Ready ignored ->
                                             call.answer(
                                                     new Answer.Got<>(look.apply(host.machine())));
                                     case ReadOutcome.Refused(var why) -> call.refuse(why);
@@ -582,7 +582,7 @@ public final class World<R> {
                 int number, Function<StateMachine<R>, T> look, Consumer<Answer<T>> done) {
             SimHost<R> host = hosts.get(number);
             ClientCall<T> call = new ClientCall<>(host, done);
-            call.send(_ -> call.answer(new Answer.Got<>(look.apply(host.machine()))));
+            call.send(ignored -> call.answer(new Answer.Got<>(look.apply(host.machine()))));
         }
 
         @Override
@@ -601,7 +601,7 @@ public final class World<R> {
         }
 
         private <T> void whenComplete(CompletableFuture<T> answer, Consumer<T> take) {
-            var _ =
+            var unused =
                     answer.thenAccept(take)
                             .exceptionally(thrown -> {
                                 oracle.report("I23", "a response callback threw " + thrown);

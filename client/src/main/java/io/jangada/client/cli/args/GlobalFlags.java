@@ -110,7 +110,7 @@ public record GlobalFlags(
             builder.certificate(tls.certificate(), tls.key());
         } else if ((tls.certificate() != null || tls.key() != null)
                 && endpoints.stream().map(Endpoint::parse).anyMatch(tls::isEnabledFor)) {
-            var _ = tls.context(); // Throws, and names the missing half of the pair.
+            var unused = tls.context(); // Throws, and names the missing half of the pair.
         }
         if (tls.insecureSkipVerify()) {
             builder.insecureSkipVerify();

@@ -31,7 +31,7 @@ final class HelpRenderer {
     static CommandLine install(CommandSpec root) {
         CommandLine line = new CommandLine(root);
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(line.getHelpSectionMap());
-        sections.put(SECTION_KEY_OPTION_LIST_HEADING, _ -> "");
+        sections.put(SECTION_KEY_OPTION_LIST_HEADING, ignored -> "");
         sections.put(SECTION_KEY_OPTION_LIST, HelpRenderer::renderFlags);
         sections.put(SECTION_KEY_FOOTER, HelpRenderer::renderExamples);
         return line.setHelpSectionMap(sections)

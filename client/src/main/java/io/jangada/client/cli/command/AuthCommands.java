@@ -46,7 +46,7 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
                 console.out("Authentication Enabled\n");
             }
             case "disable" -> {
-                Result.Header _ = users.disable();
+                Result.Header unused = users.disable();
                 console.out("Authentication Disabled\n");
             }
             default -> printer.authStatus(users.status());
@@ -56,20 +56,20 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     /** Enables authentication. Like etcdctl, grants the root role to the root user if needed. */
     private static void enable(Users users) {
         try {
-            Result.Header _ = users.enable();
+            Result.Header unused = users.enable();
         } catch (CallException refused) {
             if (!NO_ROOT_ROLE.equals(refused.getMessage())) {
                 throw refused;
             }
             try {
-                Result.Header _ = users.addRole(ROOT);
+                Result.Header unused = users.addRole(ROOT);
             } catch (CallException alreadyExists) {
                 if (!ROLE_EXISTS.equals(alreadyExists.getMessage())) {
                     throw alreadyExists;
                 }
             }
-            Result.Header _ = users.grantRole(ROOT, ROOT);
-            Result.Header _ = users.enable();
+            Result.Header unused = users.grantRole(ROOT, ROOT);
+            Result.Header unusedHeader = users.enable();
         }
     }
 

@@ -152,12 +152,13 @@ public final class CheckCommands {
      * Runs the load. Deletes the keys if interrupted, because the next check refuses to start while
      * they exist.
      */
+    @SuppressWarnings("try") // The resource is only held.
     private WriteLoadGenerator.Statistics generateLoad(WriteLoadGenerator.Plan plan)
             throws InterruptedException {
-        try (ShutdownHook _ = ShutdownHook.interruptingCommand()) {
+        try (ShutdownHook ignored = ShutdownHook.interruptingCommand()) {
             return WriteLoadGenerator.run(client, plan);
         } catch (InterruptedException stopped) {
-            Result.Delete _ =
+            Result.Delete unused =
                     delete(client.withTimeout(INTERRUPTED_CLEANUP_TIMEOUT), plan.prefix());
             throw stopped;
         }
@@ -262,7 +263,7 @@ public final class CheckCommands {
         long revision = delete(cleanupClient, prefix).header().revision();
         if (flags.isEnabled("--auto-compact")) {
             console.out("Compacting with revision " + revision + "\n");
-            Result.Compact _ = cleanupClient.compact(revision, true);
+            Result.Compact unused = cleanupClient.compact(revision, true);
             console.out("Compacted with revision " + revision + "\n");
         }
         if (flags.isEnabled("--auto-defrag")) {

@@ -158,7 +158,7 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
         long startNanos = System.nanoTime();
         return pinned.async()
                 .get(HEALTH_PROBE)
-                .handle((_, error) -> describeProbeFailure(error))
+                .handle((ignored, error) -> describeProbeFailure(error))
                 .thenCompose(problem ->
                         problem.isEmpty()
                                 ? pinned.async().alarms().handle(EndpointCommands::describeAlarms)

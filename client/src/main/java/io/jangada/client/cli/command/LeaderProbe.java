@@ -36,7 +36,7 @@ public final class LeaderProbe {
             List<CompletableFuture<MemberStatus>> statuses =
                     endpoints.stream().map(client.async()::status).toList();
             for (int i = 0; i < endpoints.size(); i++) {
-                MemberStatus status = statuses.get(i).exceptionally(_ -> null).join();
+                MemberStatus status = statuses.get(i).exceptionally(ignored -> null).join();
                 if (status != null && status.leader() != 0) {
                     return null;
                 }

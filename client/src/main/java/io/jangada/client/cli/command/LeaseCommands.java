@@ -63,7 +63,7 @@ public record LeaseCommands(CommandFlags flags, ResultPrinter printer, CommandCo
                     }
                 };
         try (KeepAlive renewals = client.keepAlive(id, printRenewal)) {
-            var _ = renewals.lost().thenAccept(end::complete);
+            var unused = renewals.lost().thenAccept(end::complete);
             if (end.join() instanceof UncheckedIOException closed) {
                 throw closed;
             }

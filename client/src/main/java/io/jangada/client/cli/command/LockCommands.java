@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
  * Runs {@code lock} and {@code elect}, which hold a lock or leadership until they are interrupted
  * or their child program exits.
  */
+@SuppressWarnings("try") // The shutdown hooks are only held.
 public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandConsole console) {
 
     /** Validates the arguments before it sends any request. Returns the exit status. */
@@ -45,7 +46,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
             return runProgram(program, lock);
         }
         try (lock;
-                ShutdownHook _ = ShutdownHook.register(lock::close)) {
+                ShutdownHook ignored = ShutdownHook.register(lock::close)) {
             printKey(client, lock.key());
             throw awaitLoss(lock.lost(), "session expired");
         }
@@ -56,7 +57,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
      * shutdown waits for it before the lock is released.
      */
     private static int runProgram(List<String> program, Lock lock) throws InterruptedException {
-        try (ShutdownHook _ = ShutdownHook.awaitingCommand();
+        try (ShutdownHook ignored = ShutdownHook.awaitingCommand();
                 lock) {
             return ChildProcess.run(
                     program,
@@ -85,7 +86,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
         }
         String proposal = ByteText.decode(arguments.getLast());
         try (Lead lead = client.campaign(name, proposal, ttlSeconds(60));
-                ShutdownHook _ = ShutdownHook.register(lead::close)) {
+                ShutdownHook ignored = ShutdownHook.register(lead::close)) {
             printKey(client, lead.key());
             throw awaitLoss(lead.lost(), "elect: session expired");
         }
@@ -107,7 +108,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     private static CommandException awaitLoss(CompletableFuture<CallException> lost, String message)
             throws InterruptedException {
         try {
-            CallException _ = lost.get();
+            CallException unused = lost.get();
         } catch (ExecutionException | CancellationException closed) {
             throw new InterruptedException("the lease was released during shutdown");
         }

@@ -55,7 +55,7 @@ public record MemberCommands(CommandFlags flags, ResultPrinter printer, List<Str
                 return client.pinnedTo(endpoint).readmitMember(id);
             } catch (CallException.Failed failed) {
                 unknown = hasNotRefused(failed) ? unknown : failed;
-            } catch (CallException.TimedOut _) {
+            } catch (CallException.TimedOut ignored) {
                 // This may be the refused member itself.
             }
         }

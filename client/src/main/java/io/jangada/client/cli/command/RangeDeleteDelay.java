@@ -26,7 +26,7 @@ final class RangeDeleteDelay {
                         + " will be deleted. Please interrupt the command within next 2 seconds to"
                         + " cancel. You can provide `--range` flag to avoid the delay.\n");
         try {
-            var _ = new CountDownLatch(1).await(SECONDS, TimeUnit.SECONDS);
+            var unused = new CountDownLatch(1).await(SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CommandException("interrupted, nothing was deleted");

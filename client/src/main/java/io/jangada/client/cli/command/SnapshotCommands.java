@@ -212,8 +212,8 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     /** Describes an I/O error without repeating the file name. */
     private static String reason(IOException failed) {
         return switch (failed) {
-            case NoSuchFileException _ -> "no such file or directory";
-            case AccessDeniedException _ -> "permission denied";
+            case NoSuchFileException ignored -> "no such file or directory";
+            case AccessDeniedException ignored -> "permission denied";
             case FileSystemException system when system.getReason() != null -> system.getReason();
             default -> String.valueOf(failed.getMessage());
         };

@@ -115,10 +115,10 @@ final class WriteLoadGenerator {
         String suffix = ("%0" + plan.keyBytes() + "d").formatted(number);
         ByteString key = plan.prefix().concat(ByteString.copyFromUtf8(suffix));
         long startNanos = System.nanoTime();
-        var _ =
+        var unused =
                 client.async()
                         .put(Operation.Put.of(key, value))
-                        .whenComplete((_, failure) -> {
+                        .whenComplete((ignored, failure) -> {
                             recordResult((System.nanoTime() - startNanos) / 1e9, failure);
                             inFlightPermits.release();
                         });

@@ -84,7 +84,7 @@ final class MirrorDestination {
 
     private void fenceEarlierAttempts() {
         long lease = client.grantLease(BARRIER_TTL_SECONDS).id();
-        Result.Put _ = client.put(Operation.Put.of(barrier, ByteString.EMPTY).lease(lease));
+        Result.Put unused = client.put(Operation.Put.of(barrier, ByteString.EMPTY).lease(lease));
         barrier = newBarrierKey();
     }
 }

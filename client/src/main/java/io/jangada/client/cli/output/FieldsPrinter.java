@@ -53,7 +53,7 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
                 case Result.Get get -> get(get);
                 case Result.Delete delete -> delete(delete);
                 case Result.Txn txn -> txn(txn);
-                case Result.Compact _ -> {}
+                case Result.Compact ignored -> {}
             }
         }
     }

@@ -56,7 +56,7 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
                 case Result.Txn txn ->
                         json.bool("succeeded", txn.succeeded())
                                 .list("responses", txn.results(), JsonPrinter::responseOp);
-                case Result.Compact _ -> {}
+                case Result.Compact ignored -> {}
             }
         });
     }
@@ -64,11 +64,11 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
     private static String responseOp(Result result) {
         String name =
                 switch (result) {
-                    case Result.Put _ -> "response_put";
-                    case Result.Get _ -> "response_range";
-                    case Result.Delete _ -> "response_delete_range";
-                    case Result.Txn _ -> "response_txn";
-                    case Result.Compact _ ->
+                    case Result.Put ignored -> "response_put";
+                    case Result.Get ignored -> "response_range";
+                    case Result.Delete ignored -> "response_delete_range";
+                    case Result.Txn ignored -> "response_txn";
+                    case Result.Compact ignored ->
                             throw new IllegalStateException(
                                     "a transaction cannot contain a compaction");
                 };

@@ -130,7 +130,7 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
             case Result.Get get -> builder.setResponseRange(toProto(get)).build();
             case Result.Delete delete -> builder.setResponseDeleteRange(toProto(delete)).build();
             case Result.Txn txn -> builder.setResponseTxn(toProto(txn)).build();
-            case Result.Compact _ ->
+            case Result.Compact ignored ->
                     throw new IllegalStateException("a transaction cannot contain a compaction");
         };
     }

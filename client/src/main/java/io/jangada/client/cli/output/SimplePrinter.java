@@ -48,7 +48,7 @@ public record SimplePrinter(CommandConsole console, boolean hex, boolean valueOn
                 case Result.Get get -> get(get);
                 case Result.Delete delete -> delete(delete);
                 case Result.Txn txn -> txn(txn);
-                case Result.Compact _ -> {}
+                case Result.Compact ignored -> {}
             }
         }
     }

@@ -45,7 +45,7 @@ public record CommandConsole(InputStream in, OutputStream stdout, OutputStream s
     public String readPassword(String prompt) {
         // Without a terminal, System.console() may return null.
         Optional<java.io.Console> terminal =
-                Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal);
+                Optional.ofNullable(System.console()).filter(CommandConsole::isTerminal);
         if (terminal.isEmpty()) {
             out(prompt);
             String piped = readLastLine();
@@ -57,6 +57,15 @@ public record CommandConsole(InputStream in, OutputStream stdout, OutputStream s
             throw new CommandException("EOF");
         }
         return ByteText.of(new String(typed));
+    }
+
+    /** Java 22 to 24 return a console even without a terminal. Java 21 lacks {@code isTerminal}. */
+    private static boolean isTerminal(java.io.Console console) {
+        try {
+            return (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException java21) {
+            return true;
+        }
     }
 
     /**

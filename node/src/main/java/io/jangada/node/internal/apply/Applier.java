@@ -266,7 +266,7 @@ public final class Applier<R> implements Part {
     private boolean step() {
         return switch (queue.peek()) {
             case null -> false;
-            case EntryBatch _ -> {
+            case EntryBatch ignored -> {
                 applyBatch();
                 yield !stopped;
             }

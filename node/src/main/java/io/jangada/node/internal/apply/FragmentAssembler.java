@@ -43,7 +43,7 @@ final class FragmentAssembler {
             }
             incomplete.remove(proposer);
         }
-        List<Held> held = incomplete.computeIfAbsent(proposer, _ -> new ArrayList<>());
+        List<Held> held = incomplete.computeIfAbsent(proposer, ignored -> new ArrayList<>());
         held.add(new Held(index, fragment));
         if (fragment.end() < fragment.commandBytes()) {
             return null;

@@ -50,7 +50,7 @@ public final class FragmentSnapshot {
 
     /** Like {@link #unwrap}, but only checks the fragments. */
     public static Loader skip(Loader envelope) {
-        return unwrap(envelope, _ -> {});
+        return unwrap(envelope, ignored -> {});
     }
 
     private static final class Restorer implements Loader {

@@ -311,7 +311,7 @@ public final class Driver<R> implements Part {
     }
 
     private void startReadRound() {
-        var _ = reads.offerWithoutApply();
+        var unused = reads.offerWithoutApply();
     }
 
     /** Appends a node command to the leader's log. Returns false if that is not possible now. */
@@ -466,7 +466,7 @@ public final class Driver<R> implements Part {
         }
         return switch (message) {
             // Dropping is safe, since the sender retries, and it keeps the disk queue bounded.
-            case Message.Forward _ ->
+            case Message.Forward ignored ->
                     !journal.full() && areValidCommands(payloads, journal.payloadBytesMax());
             case Message.AppendEntries append -> {
                 lagDetector.observeLeaderCommit(append.leaderCommit());
@@ -474,7 +474,7 @@ public final class Driver<R> implements Part {
             }
             // A leader needs disk space for its first entry; without it, it could not even serve
             // reads.
-            case Message.TimeoutNow _ -> !journal.isDiskFull();
+            case Message.TimeoutNow ignored -> !journal.isDiskFull();
             default -> true;
         };
     }
@@ -541,7 +541,7 @@ public final class Driver<R> implements Part {
             }
             case Output.ChangeEnded(var ticket, var done) ->
                     membershipChanges.onEnded(ticket, done, raft.durableTerm());
-            case Output.Changed(_, _, var leader) -> onLeaderChanged(leader);
+            case Output.Changed(var standing, var term, var leader) -> onLeaderChanged(leader);
             case Output.TransferEnded(var ticket, var done) -> {
                 // Publish the status first: the caller may ask for the leader as soon as its future
                 // completes.
@@ -562,7 +562,16 @@ public final class Driver<R> implements Part {
         if (append.noop()) {
             return List.of(Payload.NO_OP);
         }
-        if (input instanceof Input.Receive(_, Message.AppendEntries(_, _, _, _, var sent))) {
+        if (input
+                instanceof
+                Input.Receive(
+                        var from,
+                        Message.AppendEntries(
+                                var term,
+                                var prevLogIndex,
+                                var prevLogTerm,
+                                var leaderCommit,
+                                var sent))) {
             int skipped = (int) (append.entries().first() - sent.first());
             return payloads.subList(skipped, skipped + append.entries().count());
         }

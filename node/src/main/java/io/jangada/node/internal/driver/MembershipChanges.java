@@ -191,7 +191,7 @@ public final class MembershipChanges {
     }
 
     void failAll() {
-        failMatching(_ -> true, Reason.STOPPED);
+        failMatching(ignored -> true, Reason.STOPPED);
     }
 
     private void failMatching(Predicate<PendingChange> which, Reason why) {

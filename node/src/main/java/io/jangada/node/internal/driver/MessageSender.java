@@ -84,7 +84,7 @@ final class MessageSender {
         }
         List<Payload> loadedPayloads = cached == null ? new ArrayList<>() : cached;
         QueuedAppend next = new QueuedAppend(to, ++lastNumber, message, loadedPayloads);
-        queuedByFollower.computeIfAbsent(to, _ -> new ArrayDeque<>()).add(next);
+        queuedByFollower.computeIfAbsent(to, ignored -> new ArrayDeque<>()).add(next);
         if (queued == null) {
             scheduleRead(next);
         }

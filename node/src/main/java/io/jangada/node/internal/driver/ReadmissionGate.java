@@ -83,13 +83,13 @@ final class ReadmissionGate {
         }
         return !guard.isRefused()
                 && switch (message) {
-                    case Message.PreVote _,
-                            Message.PreVoteReply _,
-                            Message.RequestVote _,
-                            Message.RequestVoteReply _,
-                            Message.TimeoutNow _ ->
-                            false;
-                    case Message.FetchSnapshot _, Message.SnapshotChunk _ -> true;
+                    case Message.PreVote ignored -> false;
+                    case Message.PreVoteReply ignored -> false;
+                    case Message.RequestVote ignored -> false;
+                    case Message.RequestVoteReply ignored -> false;
+                    case Message.TimeoutNow ignored -> false;
+                    case Message.FetchSnapshot ignored -> true;
+                    case Message.SnapshotChunk ignored -> true;
                     // This member has lost its term, and so its promise to ignore old leaders.
                     default -> message.term() >= guard.catchUpPosition().term();
                 };
@@ -100,7 +100,14 @@ final class ReadmissionGate {
      * {@code matchIndex} may stem from the directory that it had before.
      */
     Message sanitize(Message message) {
-        return message instanceof Message.Heartbeat(long term, _, _, long round) && !mayVote()
+        return message
+                                instanceof
+                                Message.Heartbeat(
+                                        long term,
+                                        var matchIndex,
+                                        var leaderCommit,
+                                        long round)
+                        && !mayVote()
                 ? new Message.Heartbeat(term, 0, 0, round)
                 : message;
     }
@@ -123,7 +130,7 @@ final class ReadmissionGate {
     /** Records that the leader has found acknowledged entries missing. Waits for the disk. */
     void onEntriesLost() {
         if (guard != null) {
-            boolean _ = guard.markRefused();
+            boolean unused = guard.markRefused();
         }
     }
 

@@ -28,7 +28,7 @@ public final class StartupGate {
 
     private CompletableFuture<ReadOutcome> awaitVersion(ReadOutcome outcome) {
         return outcome instanceof ReadOutcome.Ready
-                ? versionSettled.thenApply(_ -> outcome)
+                ? versionSettled.thenApply(ignored -> outcome)
                 : CompletableFuture.completedFuture(outcome);
     }
 

@@ -61,7 +61,7 @@ public final class AsyncLogger implements Part {
     private void write(Line line) {
         try {
             logger.accept(line.level(), line.text().get());
-        } catch (RuntimeException _) {
+        } catch (RuntimeException ignored) {
             // A broken logger must not stop the member.
             dropped.incrementAndGet();
         }

@@ -90,7 +90,7 @@ public final class RaftEventLogger implements Observer {
             case Input.Applied(long index) -> applied(index);
             case Input.SnapshotTaken(long index) ->
                     info("saved a snapshot at index " + index + " in term " + role.term());
-            case Input.Compact _ -> compacted(raft.status().firstLogIndex());
+            case Input.Compact ignored -> compacted(raft.status().firstLogIndex());
             default -> {}
         }
     }

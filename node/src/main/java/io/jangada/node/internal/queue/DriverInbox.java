@@ -133,11 +133,11 @@ public final class DriverInbox implements Transport.Receiver {
      */
     public static void failRequests(List<Event> events) {
         for (Event event : events) {
-            if (event instanceof TransferRequested(_, var done)) {
+            if (event instanceof TransferRequested(var to, var done)) {
                 done.complete(new TransferOutcome.Failed(Reason.STOPPED));
-            } else if (event instanceof ChangeRequested(_, _, var done)) {
+            } else if (event instanceof ChangeRequested(var expected, var next, var done)) {
                 done.complete(new ChangeOutcome.Unknown(Reason.STOPPED));
-            } else if (event instanceof SnapshotCaptured(_, var image) && image != null) {
+            } else if (event instanceof SnapshotCaptured(var index, var image) && image != null) {
                 image.close();
             }
         }
@@ -160,8 +160,10 @@ public final class DriverInbox implements Transport.Receiver {
 
     private boolean offer(FrameReceived received) {
         return switch (received.frame().message()) {
-            case Message.AppendEntries _, Message.Forward _ -> appends.offer(received);
-            case Message.FetchSnapshot _, Message.SnapshotChunk _ -> chunks.offer(received);
+            case Message.AppendEntries ignored -> appends.offer(received);
+            case Message.Forward ignored -> appends.offer(received);
+            case Message.FetchSnapshot ignored -> chunks.offer(received);
+            case Message.SnapshotChunk ignored -> chunks.offer(received);
             default -> offerControl(received);
         };
     }

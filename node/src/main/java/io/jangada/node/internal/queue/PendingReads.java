@@ -70,7 +70,7 @@ public final class PendingReads {
             if (!stopped && count - (awaitsApply ? 0 : WITHOUT_APPLY_RESERVE) < countMax) {
                 count++;
                 if (awaitsApply) {
-                    newReads.computeIfAbsent(mode, _ -> new ArrayList<>()).add(read);
+                    newReads.computeIfAbsent(mode, ignored -> new ArrayList<>()).add(read);
                 } else {
                     newWithoutApply.add(read);
                 }
