@@ -20,9 +20,9 @@ import java.io.IOException;
 
 /**
  * Bootstraps a member's data directory from a snapshot, for example to restore a backup. The
- * member's log starts after a snapshot with index 1 and term 1. Give all members of the new cluster
- * the same state and the same configuration; they then behave as if each had applied one committed
- * entry.
+ * member's log starts after a snapshot of term 1, by default at index 1. Give all members of the
+ * new cluster the same state and the same configuration; they then behave as if each had applied
+ * one committed entry.
  */
 public final class Seed {
     private static final long INDEX = 1;
@@ -55,6 +55,28 @@ public final class Seed {
     public static void bootstrap(
             Disk disk, Identity identity, Members members, Image state, int clusterVersion)
             throws IOException {
+        bootstrap(disk, identity, members, state, clusterVersion, INDEX);
+    }
+
+    /**
+     * Like {@link #bootstrap(Disk, Identity, Members, Image, int)}, for a log that starts after
+     * {@code index}. Use it for a state machine that relies on rising indexes, as for fencing
+     * tokens.
+     *
+     * @param index positive, and the same for all members
+     * @throws IllegalArgumentException if the version or the index is out of range
+     */
+    public static void bootstrap(
+            Disk disk,
+            Identity identity,
+            Members members,
+            Image state,
+            int clusterVersion,
+            long index)
+            throws IOException {
+        if (index <= 0) {
+            throw new IllegalArgumentException("index must be positive, was " + index);
+        }
         boolean singleMember = members.all().size() == 1;
         try (Image snapshot =
                 SnapshotEnvelope.wrap(
@@ -71,7 +93,8 @@ public final class Seed {
                                     "the data directory already holds a member; use an empty"
                                             + " directory");
                         }
-                        new InitialSnapshotWriter(journal).write(Codec.encode(members), snapshot);
+                        new InitialSnapshotWriter(journal)
+                                .write(index, Codec.encode(members), snapshot);
                     }
                 }
             }
@@ -97,8 +120,8 @@ public final class Seed {
             this.files = journal.snapshots();
         }
 
-        void write(Bytes members, Image snapshot) throws IOException {
-            check(files.begin(INDEX, TERM, members));
+        void write(long index, Bytes members, Image snapshot) throws IOException {
+            check(files.begin(index, TERM, members));
             for (Bytes chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
                 check(files.add(chunk));
             }

@@ -3,13 +3,18 @@ package io.jangada.node;
 import static io.jangada.node.VirtualCluster.MILLISECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.util.Objects.requireNonNull;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /** Commands that need several log entries. The log of a test member takes 128 KiB in an entry. */
@@ -156,5 +161,32 @@ final class LargeCommandTest {
                 .as("the snapshot's index")
                 .isBetween(30L, 40L);
         assertSumEverywhere(2);
+    }
+
+    @Test
+    void storageReaderJoinsFragmentsFromTheSnapshotAndTheLog() throws IOException {
+        long second = 1000 * MILLISECOND;
+        cluster =
+                new VirtualCluster(
+                        1,
+                        3,
+                        new SnapshotPolicy(4 << 20, 1000, 3600 * second, 0, 0, 1 << 30, second));
+        startAt(2);
+        VirtualMember leader = cluster.leader();
+        var large = add(leader, 2, LARGE_BYTES);
+        assertThat(resultOf(large)).isEqualTo(2);
+        assertSumEverywhere(2);
+        long index = ((Outcome.Applied<Long>) large.join()).index();
+        leader.member.close();
+
+        Inspection inspection = Inspection.of(leader.disk, null, false);
+        assertThat(requireNonNull(inspection.log()).first()).isGreaterThan(index - FRAGMENTS + 1);
+        StorageReader reader = new StorageReader(leader.disk, inspection);
+        assertThat(reader.readCommand(index))
+                .isEqualTo(Bytes.utf8("0".repeat(LARGE_BYTES - 1) + 2));
+        assertThatThrownBy(() -> reader.readCommand(index - 1))
+                .hasMessageContaining("part of a large command");
+        assertThatThrownBy(() -> reader.readCommand(index + 1))
+                .hasMessageStartingWith("the log has no entry " + (index + 1));
     }
 }

@@ -115,6 +115,17 @@ class SeedTest {
     }
 
     @Test
+    void logContinuesAfterIndexOfSeed() throws Exception {
+        Members alone = Members.of(new ServerId(1));
+        Image state = Image.of(Bytes.utf8("state"));
+        Seed.bootstrap(FileDisk.open(directory(1)), identity(1), alone, state, 1, 5000);
+        try (Node<String> one = start(1, alone, new ConcatenatingMachine(), new LocalNetwork())) {
+            assertThat(one.propose(Bytes.utf8("+")).get(30, TimeUnit.SECONDS))
+                    .isEqualTo(new Outcome.Applied<>(5002, "5002state+"));
+        }
+    }
+
+    @Test
     void rejectsDirectoryThatHoldsMember() throws Exception {
         bootstrap(1, TWO, "state");
         assertThatThrownBy(() -> bootstrap(1, TWO, "other"))

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A read-only report on the directory of a stopped member. It is made by the same checks as {@link
@@ -54,6 +55,23 @@ public record Inspection(
     /** Returns whether a member would refuse to start on this directory. */
     public boolean isRefused() {
         return findings.stream().anyMatch(finding -> finding.effect() == Finding.Effect.REFUSED);
+    }
+
+    /**
+     * Returns whether this member is the only one in the latest known configuration. Learners count
+     * as other members: a learner holds the entries that a repair discards, and it stops when
+     * different entries arrive at their indexes.
+     *
+     * @param bootstrappedAlone the answer if the directory holds no configuration
+     */
+    public boolean isOnlyMember(boolean bootstrappedAlone) {
+        if (hides) {
+            return false;
+        }
+        if (members == null || members.voters().isEmpty()) {
+            return bootstrappedAlone;
+        }
+        return members.all().size() == 1;
     }
 
     /**
@@ -193,12 +211,7 @@ public record Inspection(
             throws IOException {
         StorageId storageId;
         try {
-            FindingCollector none = new FindingCollector();
-            storageId =
-                    new RecoveryReader(disk, disk.list(), none)
-                            .readIdentity()
-                            .content()
-                            .storageId();
+            storageId = readStorageId(disk);
         } catch (RecoveryException | MetadataBlock.NewerFormatException unreadable) {
             return false;
         }
@@ -211,6 +224,29 @@ public record Inspection(
             pieces.accept(Bytes.copyOf(chunk));
         }
         return true;
+    }
+
+    /**
+     * Passes each intact command entry of {@link #log} to {@code entries}, with its index. An entry
+     * that has two copies on disk is passed twice, and the order is unspecified.
+     *
+     * @param disk the disk that was given to {@link #of}
+     */
+    public void readCommandEntries(Disk disk, ObjLongConsumer<Payload> entries) throws IOException {
+        if (log == null) {
+            return;
+        }
+        try {
+            WalCommandScanner.scan(disk, readStorageId(disk), log, entries);
+        } catch (RecoveryException | MetadataBlock.NewerFormatException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private static StorageId readStorageId(Disk disk)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        RecoveryReader reader = new RecoveryReader(disk, disk.list(), new FindingCollector());
+        return reader.readIdentity().content().storageId();
     }
 
     /**

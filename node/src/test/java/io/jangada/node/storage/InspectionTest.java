@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -60,6 +61,21 @@ final class InspectionTest {
                                 disk, found.snapshots().getLast(), b -> image.append(b.text())))
                 .isTrue();
         assertThat(image).hasToString("image up to 10");
+    }
+
+    @Test
+    void readsCommandsOfTheLogButNotTruncatedOnes() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        harness.append(1, 1, 4, 0).drain().vote(2, 0xb).append(2, 2, 1, 0).drain();
+        disk.close();
+        List<String> found = new ArrayList<>();
+        inspect(disk)
+                .readCommandEntries(
+                        disk, (payload, index) -> found.add(index + " " + payload.bytes().text()));
+        assertThat(found).hasSize(2);
+        assertThat(found.get(0)).matches("1 \\d+/1/");
+        assertThat(found.get(1)).matches("2 \\d+/2/");
     }
 
     /** Flips a sample of the bytes of every file; the inspection must report what recovery does. */

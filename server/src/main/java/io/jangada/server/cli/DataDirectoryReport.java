@@ -3,14 +3,12 @@ package io.jangada.server.cli;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.database.Database;
 import io.jangada.node.Chance;
-import io.jangada.node.Loader;
 import io.jangada.node.Recording;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.StorageReader;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
-import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ClusterBootstrap;
@@ -66,8 +64,9 @@ record DataDirectoryReport(
         try (Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
             Inspection storage = Inspection.of(disk, expectedIdentity(birth), isOnlyMember(birth));
             findings.addAll(storage.findings());
-            checkBoots(disk, storage.identity(), findings);
-            long revision = loadNewestSnapshot(disk, storage, findings);
+            StorageReader reader = new StorageReader(disk, storage);
+            reader.checkBoots(findings::add);
+            long revision = loadNewestSnapshot(reader, findings);
             if (box) {
                 checkBlackBox(directory.resolve(DataDirectory.BLACK_BOX), findings);
             }
@@ -101,17 +100,6 @@ record DataDirectoryReport(
                     directory
                             + " is not a data directory: its subdirectory \"member\" is empty"
                             + advice);
-        }
-    }
-
-    private static void checkBoots(Disk disk, @Nullable Identity identity, List<Finding> findings) {
-        try {
-            if (identity != null) {
-                BootFile _ = BootFile.open(disk, identity);
-            }
-        } catch (IOException unreadable) {
-            findings.add(
-                    new Finding(Finding.Effect.REFUSED, String.valueOf(unreadable.getMessage())));
         }
     }
 
@@ -162,7 +150,7 @@ record DataDirectoryReport(
 
     /** Whether this is the only member of its cluster, as far as the data shows. */
     boolean isOnlyMember() {
-        return RecoveryAdvice.isOnlyMember(storage, isOnlyMember(bootstrap));
+        return storage.isOnlyMember(isOnlyMember(bootstrap));
     }
 
     /** Whether a server would refuse to start on this directory. */
@@ -189,39 +177,21 @@ record DataDirectoryReport(
 
     /** Whether any finding is worse than what an ordinary crash can leave behind. */
     boolean isCorrupt() {
-        return findings.stream().anyMatch(RecoveryAdvice::isCorruption);
+        return findings.stream().anyMatch(Finding::isCorruption);
     }
 
-    private static long loadNewestSnapshot(Disk disk, Inspection storage, List<Finding> findings)
+    private static long loadNewestSnapshot(StorageReader reader, List<Finding> findings)
             throws IOException {
-        if (storage.snapshots().isEmpty()) {
-            return 0;
-        }
-        Manifest newest = storage.snapshots().getLast();
         Database database = new Database();
-        Loader loader =
-                Loader.ofMember(
-                        new ServerStateMachine(
-                                        database,
-                                        new MemberAttributes(Map.of()),
-                                        new AuthTokens(database::auth, null, Duration.ZERO),
-                                        new ServerCounters(),
-                                        () -> {},
-                                        () -> 0)
-                                .restorer());
-        try {
-            if (storage.readSnapshot(disk, newest, loader::take)) {
-                loader.end();
-                return database.store().revision();
-            }
-        } catch (RuntimeException malformed) {
-            findings.add(
-                    new Finding(
-                            Finding.Effect.REFUSED,
-                            "the snapshot at index %d cannot be loaded: %s"
-                                    .formatted(newest.index(), malformed.getMessage())));
-        }
-        return 0;
+        ServerStateMachine machine =
+                new ServerStateMachine(
+                        database,
+                        new MemberAttributes(Map.of()),
+                        new AuthTokens(database::auth, null, Duration.ZERO),
+                        new ServerCounters(),
+                        () -> {},
+                        () -> 0);
+        return reader.loadNewestSnapshot(machine, findings::add) ? database.store().revision() : 0;
     }
 
     private static void checkBlackBox(Path file, List<Finding> findings) {

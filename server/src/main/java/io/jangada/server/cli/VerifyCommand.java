@@ -100,7 +100,7 @@ public final class VerifyCommand implements Callable<Integer> {
         for (Finding finding : report.findings()) {
             RecoveryAdvice advice =
                     RecoveryAdvice.of(finding, report.directory(), report.isOnlyMember());
-            boolean isCorruption = RecoveryAdvice.isCorruption(finding);
+            boolean isCorruption = finding.isCorruption();
             out.printf("  %-14s %s%n", isCorruption ? "DAMAGED" : "note", finding.what());
             if (finding.effect() != Finding.Effect.NOTED) {
                 out.printf("  %-14s at the next start: %s%n", "", advice.atNextStart());
@@ -226,7 +226,7 @@ public final class VerifyCommand implements Callable<Integer> {
         return "{\"what\":%s,\"damage\":%b,\"effect\":%s,\"then\":%s,\"do\":%s}"
                 .formatted(
                         quote(finding.what()),
-                        RecoveryAdvice.isCorruption(finding),
+                        finding.isCorruption(),
                         quote(finding.effect().toString()),
                         quote(advice.atNextStart()),
                         quote(advice.action()));

@@ -23,7 +23,7 @@ final class RecoveryAdviceTest {
         Inspection found =
                 new Inspection(
                         null, null, null, 0, null, members, hides, List.of(), 0, 0, List.of());
-        return RecoveryAdvice.isOnlyMember(found, true);
+        return found.isOnlyMember(true);
     }
 
     @Test

@@ -1,0 +1,83 @@
+package io.jangada.node;
+
+import io.jangada.node.internal.apply.LoggedCommand;
+import io.jangada.node.storage.BootFile;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Inspection;
+import io.jangada.node.storage.Manifest;
+import io.jangada.raft.Bytes;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * Reads what an {@link Inspection} leaves out of a stopped member's directory: the boots, the state
+ * in the newest snapshot, and commands. It changes nothing, and its methods block.
+ */
+public final class StorageReader {
+    private final Disk disk;
+    private final Inspection inspection;
+
+    /**
+     * Creates a reader of an inspected directory.
+     *
+     * @param disk the disk that was given to {@link Inspection#of}; the caller closes it
+     */
+    public StorageReader(Disk disk, Inspection inspection) {
+        this.disk = disk;
+        this.inspection = inspection;
+    }
+
+    /** Reports a finding if the file of boots is unreadable. */
+    public void checkBoots(Consumer<Finding> findings) {
+        Identity identity = inspection.identity();
+        try {
+            if (identity != null) {
+                BootFile.open(disk, identity);
+            }
+        } catch (IOException unreadable) {
+            findings.accept(
+                    new Finding(Finding.Effect.REFUSED, String.valueOf(unreadable.getMessage())));
+        }
+    }
+
+    /**
+     * Loads the newest snapshot into {@code machine}, and reports a finding if that throws.
+     *
+     * @return whether there is a snapshot and it was loaded
+     */
+    public boolean loadNewestSnapshot(StateMachine<?> machine, Consumer<Finding> findings)
+            throws IOException {
+        if (inspection.snapshots().isEmpty()) {
+            return false;
+        }
+        Manifest newest = inspection.snapshots().getLast();
+        try {
+            Loader loader = Loader.ofMember(machine.restorer());
+            if (inspection.readSnapshot(disk, newest, loader::take)) {
+                loader.end();
+                return true;
+            }
+        } catch (RuntimeException malformed) {
+            findings.accept(
+                    new Finding(
+                            Finding.Effect.REFUSED,
+                            "the snapshot at index %d cannot be loaded: %s"
+                                    .formatted(newest.index(), malformed.getMessage())));
+        }
+        return false;
+    }
+
+    /**
+     * Returns the command at {@code index} as {@link StateMachine#apply} receives it. The entry
+     * need not be committed.
+     *
+     * @throws IOException if the log has no readable command of the state machine at that index;
+     *     the message says why
+     */
+    public Bytes readCommand(long index) throws IOException {
+        return LoggedCommand.read(disk, inspection, index);
+    }
+}

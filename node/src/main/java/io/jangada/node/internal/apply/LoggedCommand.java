@@ -1,0 +1,104 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.Loader;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Inspection;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Entries;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Extracts one command of the state machine from the log of a stopped member. */
+public final class LoggedCommand {
+    private LoggedCommand() {}
+
+    /** Returns the command at {@code index}, without the member's own headers. */
+    public static Bytes read(Disk disk, Inspection inspection, long index) throws IOException {
+        Entries log = inspection.log();
+        if (log == null || log.isEmpty()) {
+            throw new IOException("the log has no readable entries");
+        }
+        if (index < log.first() || index > log.last()) {
+            throw new IOException(
+                    "the log has no entry %d, only the entries %d to %d"
+                            .formatted(index, log.first(), log.last()));
+        }
+        List<Payload> copies = new ArrayList<>();
+        inspection.readCommandEntries(
+                disk,
+                (payload, at) -> {
+                    if (at == index) {
+                        copies.add(payload);
+                    }
+                });
+        if (copies.isEmpty() || NodeCommand.isNodeCommand(copies.getFirst())) {
+            throw new IOException(
+                    "entry " + index + " is not a command of the state machine, or is corrupt");
+        }
+        Payload payload = copies.getFirst();
+        if (!Fragment.isMarked(ProposalId.of(payload))) {
+            return ProposalId.command(payload);
+        }
+        Fragment last = Fragment.decode(payload);
+        if (last == null || last.end() < last.commandBytes()) {
+            throw new IOException(
+                    "entry " + index + " is part of a large command that is applied later");
+        }
+        return join(disk, inspection, last);
+    }
+
+    /** All fragments with one id are parts of one command, so their order does not matter. */
+    private static Bytes join(Disk disk, Inspection inspection, Fragment last) throws IOException {
+        ByteBuffer command = ByteBuffer.allocate(last.commandBytes());
+        BitSet found = new BitSet();
+        Consumer<@Nullable Fragment> collect =
+                fragment -> {
+                    if (fragment != null && fragment.id().equals(last.id())) {
+                        fragment.part().writeTo(command.position(fragment.offset()));
+                        found.set(fragment.offset(), fragment.end());
+                    }
+                };
+        inspection.readCommandEntries(
+                disk, (payload, index) -> collect.accept(Fragment.decode(payload)));
+        if (found.cardinality() < last.commandBytes()) {
+            fragmentsInSnapshot(disk, inspection).forEach(collect);
+        }
+        if (found.cardinality() < last.commandBytes()) {
+            throw new IOException(
+                    "only %d of the command's %d bytes are in the log and the snapshot"
+                            .formatted(found.cardinality(), last.commandBytes()));
+        }
+        return Bytes.owned(command.array());
+    }
+
+    private static List<Fragment> fragmentsInSnapshot(Disk disk, Inspection inspection)
+            throws IOException {
+        List<Fragment> fragments = new ArrayList<>();
+        Loader loader =
+                FragmentSnapshot.unwrap(
+                        new DiscardingLoader(),
+                        assembler ->
+                                assembler.held().forEach(held -> fragments.add(held.fragment())));
+        if (!inspection.snapshots().isEmpty()
+                && inspection.readSnapshot(disk, inspection.snapshots().getLast(), loader::take)) {
+            loader.end();
+        }
+        return fragments;
+    }
+
+    private static final class DiscardingLoader implements Loader {
+        @Override
+        public void take(Bytes piece) {}
+
+        @Override
+        public void end() {}
+    }
+}

@@ -1,0 +1,41 @@
+package io.jangada.node.storage;
+
+import io.jangada.raft.Entries;
+
+import java.io.IOException;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Reads the command entries of a stopped member's log. Segments also hold entries that were
+ * truncated later; index and term tell them from those of the log (Raft thesis §3.5).
+ */
+final class WalCommandScanner {
+    private WalCommandScanner() {}
+
+    static void scan(Disk disk, StorageId storageId, Entries log, ObjLongConsumer<Payload> entries)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        for (String file : disk.list()) {
+            Long number = WalLayout.segmentNumber(file);
+            if (number == null) {
+                continue;
+            }
+            WalSegment segment = WalSegmentScan.readHeader(disk, number, storageId);
+            // Only identifiers need a nearby ordinal, and they are not used here.
+            WalSegmentScan scan = WalSegmentScan.read(disk, segment, storageId, 1);
+            for (WalSegmentScan.ScannedRecord record : scan.records) {
+                WalRecordHeader header = record.header();
+                if (record.intact() && isCommandOf(log, header)) {
+                    Payload payload = new Payload(Payload.Kind.COMMAND, scan.payload(header));
+                    entries.accept(payload, header.index());
+                }
+            }
+        }
+    }
+
+    private static boolean isCommandOf(Entries log, WalRecordHeader header) {
+        return header.type() == WalRecordType.COMMAND
+                && header.index() >= log.first()
+                && header.index() <= log.last()
+                && header.term() == log.term(header.index());
+    }
+}
