@@ -1,0 +1,58 @@
+package io.jangada.embedded.internal.backup;
+
+import io.jangada.raft.Bytes;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Says where and when a backup was taken.
+ *
+ * @param index the last log entry that the state includes
+ * @param lastLogIndex the last entry in the member's log, committed or not
+ * @param createdAtMillis by the member's wall clock, since 1970
+ * @param linearizable whether a quorum confirmed that the state was current
+ */
+public record BackupHeader(
+        String clusterName,
+        long clusterId,
+        long memberId,
+        int clusterVersion,
+        long index,
+        long lastLogIndex,
+        long createdAtMillis,
+        boolean linearizable) {
+    private static final int FIXED_BYTES = 5 * Long.BYTES + Integer.BYTES + 1;
+
+    /** Leaves room to continue the log after a restore. */
+    private static final long INDEX_MAX = 1L << 61;
+
+    Bytes encode() {
+        Bytes name = Bytes.utf8(clusterName);
+        ByteBuffer to = ByteBuffer.allocate(FIXED_BYTES + name.size());
+        to.putLong(clusterId).putLong(memberId).putInt(clusterVersion);
+        to.putLong(index).putLong(lastLogIndex).putLong(createdAtMillis);
+        name.writeTo(to.put((byte) (linearizable ? 1 : 0)));
+        return Bytes.owned(to.array());
+    }
+
+    static BackupHeader decode(Bytes bytes) throws InvalidBackupException {
+        if (bytes.size() < FIXED_BYTES) {
+            throw new InvalidBackupException("the header has only " + bytes.size() + " bytes");
+        }
+        ByteBuffer from = bytes.buffer();
+        BackupHeader header =
+                new BackupHeader(
+                        bytes.slice(FIXED_BYTES, bytes.size()).text(),
+                        from.getLong(),
+                        from.getLong(),
+                        from.getInt(),
+                        from.getLong(),
+                        from.getLong(),
+                        from.getLong(),
+                        from.get() != 0);
+        if (header.index <= 0 || header.index > INDEX_MAX) {
+            throw new InvalidBackupException("the header has the invalid index " + header.index);
+        }
+        return header;
+    }
+}

@@ -1,0 +1,141 @@
+package io.jangada.embedded.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.fuzz.Fuzz;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Image;
+import io.jangada.raft.Bytes;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
+
+final class BackupFormatTest {
+    private static final BackupHeader HEADER = header(2, 7);
+
+    private static BackupHeader header(int clusterVersion, long index) {
+        return new BackupHeader("bank", 0xc1, 3, clusterVersion, index, 9, 1000, true);
+    }
+
+    private static byte[] write(BackupHeader header, byte[] state) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        BackupWriter.write(header, Image.of(Bytes.copyOf(state)), out);
+        return out.toByteArray();
+    }
+
+    private static byte[] read(byte[] file) throws IOException {
+        BackupReader reader = new BackupReader(new ByteArrayInputStream(file));
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
+            state.writeBytes(piece.toArray());
+        }
+        assertThat(reader.finish().header()).isEqualTo(HEADER);
+        assertThat(reader.finish().stateBytes()).isEqualTo(state.size());
+        return state.toByteArray();
+    }
+
+    private static byte[] state(int bytes) {
+        byte[] state = new byte[bytes];
+        new Random(bytes).nextBytes(state);
+        return state;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 65_535, 65_536, 65_537, (1 << 20) + 5})
+    void readsWhatWasWritten(int bytes) throws IOException {
+        assertThat(read(write(HEADER, state(bytes)))).isEqualTo(state(bytes));
+    }
+
+    /** Backups outlive releases, so these bytes must stay readable. */
+    @Test
+    void readsFormatOne() throws IOException {
+        String file =
+                """
+                6a616e676164614d00000001
+                0000003100000000000000c10000000000000003000000020000000000000007
+                000000000000000900000000000003e80162616e6b908c5f67
+                00000005737461746570c2d017
+                000000006d13c27d
+                56fdab638026610b638b159931398a555e583b44841328702bb892a49bafdd65
+                """;
+        assertThat(read(HexFormat.of().parseHex(file.replaceAll("\\s", ""))))
+                .asString()
+                .isEqualTo("state");
+    }
+
+    @Test
+    void refusesEveryFlippedBitTruncationAndExtension() throws IOException {
+        byte[] file = write(HEADER, state(40));
+        for (int at = 0; at < file.length; at++) {
+            byte[] flipped = file.clone();
+            flipped[at] ^= (byte) (1 << at % 8);
+            byte[] truncated = Arrays.copyOf(file, at);
+            assertThatThrownBy(() -> read(flipped)).isInstanceOf(InvalidBackupException.class);
+            assertThatThrownBy(() -> read(truncated)).isInstanceOf(InvalidBackupException.class);
+        }
+        assertThatThrownBy(() -> read(Arrays.copyOf(file, file.length + 1)))
+                .hasMessage("extra bytes follow the end of the backup at offset " + file.length);
+    }
+
+    @Test
+    void returnsNoCorruptBlock() throws IOException {
+        byte[] file = write(HEADER, state(100_000));
+        file[1000] ^= 1;
+        BackupReader reader = new BackupReader(new ByteArrayInputStream(file));
+        assertThatThrownBy(reader::next).hasMessage("the block at offset 69 is corrupt");
+    }
+
+    @Test
+    void namesWhatItCannotRead() throws IOException {
+        byte[] file = write(HEADER, state(1));
+        file[11] = 2;
+        assertThatThrownBy(() -> read(file)).hasMessageStartingWith("backup format 2 is not");
+        file[7] = 'B';
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("of the Jangada server");
+        int future = ClusterVersion.LATEST + 1;
+        assertThatThrownBy(() -> read(write(header(future, 7), state(1))))
+                .hasMessageStartingWith("cluster version " + future + " is not supported");
+        assertThatThrownBy(() -> read(write(header(2, 0), state(1))))
+                .hasMessage("the header has the invalid index 0");
+    }
+
+    @Test
+    void failedBackupLeavesThePreviousFileAndNothingElse(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("backup");
+        BackupWriter.write(HEADER, Image.of(Bytes.utf8("first")), file);
+        BackupWriter.write(HEADER, Image.of(Bytes.utf8("second")), file);
+        Image failing =
+                () -> {
+                    throw new IllegalStateException("no state");
+                };
+        assertThatThrownBy(() -> BackupWriter.write(HEADER, failing, file)).hasMessage("no state");
+        assertThat(folder.toFile().list()).containsExactly("backup");
+        assertThat(read(Files.readAllBytes(file))).asString().isEqualTo("second");
+    }
+
+    @Test
+    @Tag("fuzz")
+    void refusesMutatedFiles() throws IOException {
+        Fuzz fuzz = new Fuzz();
+        byte[] file = write(HEADER, state(300));
+        while (fuzz.nextRound()) {
+            byte[] mutated = fuzz.mutate(file, 0);
+            if (!Arrays.equals(mutated, file)) {
+                assertThatThrownBy(() -> read(mutated)).isInstanceOf(InvalidBackupException.class);
+            }
+        }
+    }
+}
