@@ -5,5 +5,6 @@ module io.jangada.node {
 
     exports io.jangada.node;
     exports io.jangada.node.boot;
+    exports io.jangada.node.session;
     exports io.jangada.node.storage;
 }

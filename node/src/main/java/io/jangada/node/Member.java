@@ -13,7 +13,12 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.RaftStepper;
+import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionObserver;
+import io.jangada.node.session.SessionStats;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Manifest;
@@ -33,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -77,6 +83,7 @@ public final class Member<R> {
     private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
     private final StartupGate startupGate;
+    private final SessionProposer<R> sessions;
 
     /**
      * Assembles a member from the state that {@code storage} recovered. It does not start {@code
@@ -176,6 +183,7 @@ public final class Member<R> {
                                 slowDisk,
                                 stop));
         this.startupGate = new StartupGate(driver.versions().settled());
+        this.sessions = new SessionProposer<>(this, applier.sessions().hasCodec());
     }
 
     private static DriverInbox inbox(Config config, Runnable wake) {
@@ -233,15 +241,68 @@ public final class Member<R> {
         }
     }
 
-    /** See {@link Node#propose}. */
+    /** See {@link Node#propose(Bytes)}. */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
+        return submit(command, command.size(), null).future;
+    }
+
+    /** See {@link Node#openSession}. */
+    public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
+        return sessions.open(idleTimeout);
+    }
+
+    /** See {@link Node#propose(RequestId, Bytes)}. */
+    public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
+        return propose(id, command, command);
+    }
+
+    /** See {@link Node#propose(RequestId, Bytes, Bytes)}. */
+    public CompletableFuture<SessionOutcome<R>> propose(
+            RequestId id, Bytes command, Bytes identity) {
+        return sessions.propose(id, command, identity);
+    }
+
+    /** See {@link Node#closeSession}. */
+    public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
+        return sessions.close(id);
+    }
+
+    /** See {@link Node#sessionStats}. */
+    public SessionStats sessionStats() {
+        return applier.sessions().stats();
+    }
+
+    /** Sets the observer of session requests, in place of any earlier one. */
+    public void observeSessions(SessionObserver observer) {
+        applier.sessions().observe(observer);
+    }
+
+    /**
+     * Returns the session table in an unspecified format, for comparison: members that have applied
+     * the same index return equal bytes. Call it on the apply thread, as in {@link
+     * StateMachine#applied}, or between two turns of the {@link #applier}.
+     */
+    public Bytes encodeSessions() {
+        return applier.state().sessions().encode();
+    }
+
+    /**
+     * Queues a proposal, or fails it at once.
+     *
+     * @param applicationBytes the size of the command without a session's header
+     * @param sessionReply null unless {@code command} is a session command
+     */
+    PendingProposals.PendingProposal<R> submit(
+            Bytes command,
+            int applicationBytes,
+            @Nullable CompletableFuture<SessionReply<R>> sessionReply) {
         boolean fragmented =
                 command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax())
                         && clusterVersion() >= Fragment.CLUSTER_VERSION;
         PendingProposals.PendingProposal<R> pending =
                 new PendingProposals.PendingProposal<>(
-                        command, clock.now() + config.requestTimeout(), fragmented);
-        Reason refused = rejectionReason(command, fragmented);
+                        command, clock.now() + config.requestTimeout(), fragmented, sessionReply);
+        Reason refused = rejectionReason(command, applicationBytes, fragmented);
         if (refused == null) {
             refused = proposals.offer(pending);
         }
@@ -250,7 +311,7 @@ public final class Member<R> {
         } else if (proposals.shouldWakeDriver()) {
             wakes.driver().run();
         }
-        return pending.future;
+        return pending;
     }
 
     /** The largest command that fits into one log entry. */
@@ -258,8 +319,9 @@ public final class Member<R> {
         return journal.payloadBytesMax() - ProposalId.BYTES;
     }
 
-    private @Nullable Reason rejectionReason(Bytes command, boolean fragmented) {
-        if (command.size() > config.commandBytesMax()
+    private @Nullable Reason rejectionReason(
+            Bytes command, int applicationBytes, boolean fragmented) {
+        if (applicationBytes > config.commandBytesMax()
                 || (!fragmented && command.size() > entryCommandBytesMax())) {
             return Reason.TOO_LARGE;
         }

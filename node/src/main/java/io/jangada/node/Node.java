@@ -5,6 +5,12 @@ import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.thread.PartThreads;
 import io.jangada.node.internal.thread.WakeSignal;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.RequestTracker;
+import io.jangada.node.session.SessionError;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionLimits;
+import io.jangada.node.session.SessionStats;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -24,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Objects;
@@ -286,7 +293,7 @@ public final class Node<R> implements AutoCloseable {
      * command, or with {@link Outcome.Refused}, at the latest after {@link
      * Config#requestTimeout()}. One call applies the command at most once, even across leader
      * changes. Calling again after a failure can apply it twice; see {@link
-     * Reason#mayHaveBeenApplied}.
+     * Reason#mayHaveBeenApplied}. In a {@linkplain #openSession session} it cannot.
      *
      * <p>Proposals that are pending at the same time may be applied in any order. To order two
      * commands, wait for the result of the first.
@@ -295,6 +302,61 @@ public final class Node<R> implements AutoCloseable {
      */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
         return member.propose(command);
+    }
+
+    /**
+     * Opens a client session, in which a command is applied at most once however often it is
+     * retried (Raft thesis §6.3). It needs a {@link StateMachine#resultCodec} and {@linkplain
+     * ClusterVersion cluster version} 2, and is otherwise rejected with {@link
+     * SessionError#UNSUPPORTED}.
+     *
+     * <p>While this member is at version 1, as it is right after a start, each session method first
+     * waits for a {@link #read}, and may take twice {@link Config#requestTimeout()}.
+     *
+     * @param idleTimeout how long the session stays open without a request. It ends sooner only if
+     *     it is closed, or is the least recently used one at a {@linkplain SessionLimits limit}
+     * @throws IllegalArgumentException unless the timeout is from 100 ms to 24 hours
+     */
+    public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
+        return member.openSession(idleTimeout);
+    }
+
+    /**
+     * Like {@link #propose(Bytes)}, for one attempt of a request in a session. Of all attempts with
+     * the same session and sequence number, at whichever members, at most one runs the command, and
+     * the later ones get its result. Requests that are in flight together may be applied in any
+     * order.
+     *
+     * @param id usually from a {@link RequestTracker}
+     * @param command the same bytes in every attempt, at most {@link Config#commandBytesMax()}
+     */
+    public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
+        return member.propose(id, command);
+    }
+
+    /**
+     * Like {@link #propose(RequestId, Bytes)}, for a command whose bytes differ between attempts,
+     * for example because the proposer adds a timestamp or a random id.
+     *
+     * @param identity the same bytes in every attempt, such as the client's request. A hash of
+     *     them, instead of the command, detects a {@link SessionError#COMMAND_MISMATCH}
+     */
+    public CompletableFuture<SessionOutcome<R>> propose(
+            RequestId id, Bytes command, Bytes identity) {
+        return member.propose(id, command, identity);
+    }
+
+    /**
+     * Ends a session and frees its responses. Its requests that are not applied by then are
+     * rejected with {@link SessionError#EXPIRED}. Closing an unknown session succeeds.
+     */
+    public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
+        return member.closeSession(id);
+    }
+
+    /** Returns a live view of this member's session table, for monitoring. */
+    public SessionStats sessionStats() {
+        return member.sessionStats();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -62,10 +63,25 @@ public interface StateMachine<R> {
      * Applies one committed command whose result no caller waits for: another member proposed it,
      * or this member replays it after a restart. The apply thread calls this in place of {@link
      * #apply}. A machine whose results are expensive overrides it to skip building them; the state
-     * must change exactly as in {@code apply}.
+     * must change exactly as in {@code apply}. It is not called for a command in a {@linkplain
+     * #resultCodec session}, whose result every member caches.
      */
     default void applyWithoutResult(long index, Bytes command) {
         R unused = apply(index, command);
+    }
+
+    /**
+     * Returns the codec with which the cluster caches results for the retries of {@linkplain
+     * Node#openSession client sessions}, or null (the default) to turn sessions off. Called once,
+     * on the thread that creates the member.
+     *
+     * <p>Give every member the codec before the first session is opened: a member without one stops
+     * when it meets a session in the log or in a snapshot. In a session, {@link #apply} runs on
+     * every member and must return equal results. A state machine that wraps another must forward
+     * this method.
+     */
+    default @Nullable ResultCodec<R> resultCodec() {
+        return null;
     }
 
     /**

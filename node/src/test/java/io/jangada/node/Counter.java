@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,14 @@ public final class Counter implements StateMachine<Long> {
     @Override
     public void clusterVersionRaised(int version) {
         versions.add(version);
+    }
+
+    /** Set it before the member is created. */
+    public @Nullable ResultCodec<Long> codec;
+
+    @Override
+    public @Nullable ResultCodec<Long> resultCodec() {
+        return codec;
     }
 
     public int backgroundSteps;

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
@@ -71,6 +72,7 @@ public final class VirtualCluster {
         private VirtualMember(ServerId id, HeapDisk disk) {
             this.id = id;
             this.disk = disk;
+            counter.codec = codec;
             disk.reopen(() -> now);
             Opening.Recovered storage = recover(disk, id);
             Clock clock = () -> readClock(id);
@@ -289,6 +291,9 @@ public final class VirtualCluster {
 
     /** The versions of members that start from now on. While it is empty, none are advertised. */
     final TreeMap<ServerId, VersionSupport> versions = new TreeMap<>();
+
+    /** The result codec of members that start from now on. */
+    @Nullable ResultCodec<Long> codec;
 
     /** Leadership priorities; 0 for an absent member. */
     final TreeMap<ServerId, Integer> priorities = new TreeMap<>();

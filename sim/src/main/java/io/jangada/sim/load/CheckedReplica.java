@@ -15,6 +15,7 @@ import io.jangada.kv.auth.Guard;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.model.DatabaseModel;
 import io.jangada.sim.model.StoreModel;
@@ -85,6 +86,11 @@ final class CheckedReplica implements StateMachine<Result> {
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
+    }
+
+    @Override
+    public @Nullable ResultCodec<Result> resultCodec() {
+        return database.resultCodec();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.jangada.kv.Result;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.history.CommittedRevision;
 import io.jangada.sim.history.History;
@@ -88,6 +89,11 @@ public final class KeyValueLoad implements Workload<Result> {
                 committed.put(revision, HistoryMapper.commit(database.store(), revision));
             }
             return result;
+        }
+
+        @Override
+        public @Nullable ResultCodec<Result> resultCodec() {
+            return database.resultCodec();
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.check.InvariantOracle;
@@ -68,6 +69,11 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     public void clusterVersionRaised(int version) {
         clusterVersion = version;
         machine.clusterVersionRaised(version);
+    }
+
+    @Override
+    public @Nullable ResultCodec<R> resultCodec() {
+        return machine.resultCodec();
     }
 
     @Override

@@ -13,6 +13,10 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.session.MissingCodecException;
+import io.jangada.node.internal.session.SessionApplier;
+import io.jangada.node.internal.session.SessionCommand;
+import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
@@ -49,7 +53,8 @@ public final class Applier<R> implements Part {
 
     private record WaitingRead(long readIndex, PendingReads.ReadBatch batch) {}
 
-    private record Completion<R>(PendingProposals.PendingProposal<R> pending, Outcome<R> outcome) {}
+    /** An applied proposal of this member, and the action that gives its caller the result. */
+    private record Completion<R>(PendingProposals.PendingProposal<R> pending, Runnable deliver) {}
 
     /** What the apply thread is doing, for the message when the state machine throws. */
     private enum Activity {
@@ -74,6 +79,7 @@ public final class Applier<R> implements Part {
     private final DriverInbox inbox;
     private final Runnable wake;
     private final NodeState state;
+    private final SessionApplier<R> sessions;
     private DeduplicationTable deduplication = new DeduplicationTable();
     private FragmentAssembler fragments = new FragmentAssembler();
 
@@ -119,6 +125,7 @@ public final class Applier<R> implements Part {
             Runnable wake) {
         this.state = state;
         this.machine = machine;
+        this.sessions = new SessionApplier<>(machine, state.sessions());
         this.proposals = proposals;
         this.reads = reads;
         this.self = self;
@@ -189,6 +196,10 @@ public final class Applier<R> implements Part {
         return state;
     }
 
+    public SessionApplier<R> sessions() {
+        return sessions;
+    }
+
     public long lastApplied() {
         return lastApplied;
     }
@@ -198,7 +209,7 @@ public final class Applier<R> implements Part {
         return lingerNanos;
     }
 
-    /** The value of {@link StateMachine#snapshotBytes} after the last batch. */
+    /** The value of {@link StateMachine#snapshotBytes} after the last batch, plus the sessions. */
     public long snapshotBytes() {
         return snapshotBytes;
     }
@@ -256,7 +267,8 @@ public final class Applier<R> implements Part {
     }
 
     private static String describe(Throwable thrown) {
-        if (thrown instanceof UnsupportedVersionException) {
+        if (thrown instanceof UnsupportedVersionException
+                || thrown instanceof MissingCodecException) {
             return String.valueOf(thrown.getMessage());
         }
         return thrown instanceof OutOfMemoryError ? "out of memory" : thrown.toString();
@@ -295,6 +307,7 @@ public final class Applier<R> implements Part {
         }
         restorer.end();
         restorer = null;
+        sessions.onRestored();
         deduplication.onConfiguration(chunks.snapshot().members());
         state.onConfiguration(chunks.snapshot().members());
         if (state.clusterVersion() > ClusterVersion.INITIAL) {
@@ -355,13 +368,11 @@ public final class Applier<R> implements Part {
             published = applyAndPublish(completions);
         } finally {
             for (Completion<R> completion : completions) {
-                completion
-                        .pending()
-                        .future
-                        .complete(
-                                published
-                                        ? completion.outcome()
-                                        : new Outcome.Refused<>(Reason.STOPPED));
+                if (published) {
+                    completion.deliver().run();
+                } else {
+                    completion.pending().future.complete(new Outcome.Refused<>(Reason.STOPPED));
+                }
             }
         }
     }
@@ -396,7 +407,7 @@ public final class Applier<R> implements Part {
         setActivity(Activity.PUBLISHING, index);
         machine.applied(index);
         lingerNanos = machine.linger();
-        snapshotBytes = machine.snapshotBytes();
+        snapshotBytes = machine.snapshotBytes() + state.sessions().snapshotBytes();
         lastApplied = index;
         publishOwnFragment();
         inbox.report(new DriverInbox.EntriesApplied(index, bytes));
@@ -457,15 +468,38 @@ public final class Applier<R> implements Part {
             return;
         }
         fragments.onCommand(id);
-        if (id.boot() != boot || !id.member().equals(self)) {
+        if (id.session()) {
+            applySessionCommand(index, id, command, completions);
+            return;
+        }
+        if (!isOwn(id)) {
             machine.applyWithoutResult(index, command);
             return;
         }
         R result = machine.apply(index, command);
         PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
         if (pending != null) {
-            completions.add(new Completion<>(pending, new Outcome.Applied<>(index, result)));
+            Outcome<R> outcome = new Outcome.Applied<>(index, result);
+            completions.add(new Completion<>(pending, () -> pending.future.complete(outcome)));
         }
+    }
+
+    private void applySessionCommand(
+            long index, ProposalId id, Bytes encoded, List<Completion<R>> completions) {
+        SessionCommand command = SessionCommand.decode(encoded);
+        if (command == null || state.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
+            return; // No member proposes this, and every member drops it alike.
+        }
+        SessionReply<R> reply = sessions.apply(index, command, id.boot(), isOwn(id));
+        PendingProposals.PendingProposal<R> pending =
+                isOwn(id) ? proposals.onApplied(id.sequence()) : null;
+        if (pending != null) {
+            completions.add(new Completion<>(pending, () -> pending.completeSession(reply)));
+        }
+    }
+
+    private boolean isOwn(ProposalId id) {
+        return id.boot() == boot && id.member().equals(self);
     }
 
     private void publishOwnFragment() {
@@ -478,7 +512,7 @@ public final class Applier<R> implements Part {
      */
     public int assembledBytes(long sequence) {
         Fragment last = ownFragment;
-        return last != null && last.id().equals(new ProposalId(self, boot, sequence))
+        return last != null && isOwn(last.id()) && last.id().sequence() == sequence
                 ? last.end()
                 : 0;
     }

@@ -21,7 +21,7 @@ public record Fragment(ProposalId id, int commandBytes, int offset, Bytes part) 
     /** Returns the log payload, with a copy of the part. */
     public Payload encode() {
         ByteBuffer buffer = ByteBuffer.allocate(HEADER_BYTES + part.size());
-        buffer.putLong(id.member().value()).putLong(id.boot()).putLong(-id.sequence());
+        buffer.putLong(id.member().value()).putLong(id.boot()).putLong(-id.encodedSequence());
         buffer.putInt(commandBytes).putInt(offset);
         part.writeTo(buffer);
         return new Payload(Payload.Kind.COMMAND, Bytes.owned(buffer.array()));
@@ -36,7 +36,7 @@ public record Fragment(ProposalId id, int commandBytes, int offset, Bytes part) 
         ByteBuffer sizes = payload.bytes().slice(ProposalId.BYTES, HEADER_BYTES).buffer();
         Fragment fragment =
                 new Fragment(
-                        new ProposalId(marked.member(), marked.boot(), -marked.sequence()),
+                        ProposalId.decode(marked.member(), marked.boot(), -marked.sequence()),
                         sizes.getInt(),
                         sizes.getInt(),
                         payload.bytes().slice(HEADER_BYTES, payload.size()));

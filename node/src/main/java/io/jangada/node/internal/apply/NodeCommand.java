@@ -21,6 +21,9 @@ public record NodeCommand(int clusterVersion, int type, Bytes body) {
      */
     static final int RAISE_VERSION = 1;
 
+    /** Ends idle client sessions; see {@link NodeState#expireSessionsCommand}. */
+    static final int EXPIRE_SESSIONS = 2;
+
     /** Whether a COMMAND payload is a node command. */
     public static boolean isNodeCommand(Payload payload) {
         return payload.size() >= ProposalId.BYTES && payload.bytes().buffer().getLong() == 0;

@@ -2,6 +2,8 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.session.SessionCommand;
+import io.jangada.node.internal.session.SessionTable;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -14,8 +16,9 @@ import java.util.TreeMap;
 
 /**
  * The replicated state that a member keeps beside the state machine and the deduplication table:
- * the cluster version, and from version 2 on the removed members. It depends only on the log.
- * {@link NodeCommand}s and configurations change it, and a snapshot holds it in tagged sections.
+ * the cluster version, and from version 2 on the removed members and the client sessions. It
+ * depends only on the log. {@link NodeCommand}s and configurations change it, and a snapshot holds
+ * it in tagged sections.
  *
  * <p>The apply thread changes it, and any thread may read it.
  */
@@ -23,9 +26,12 @@ public final class NodeState {
     /** The section tag of {@link RemovedMembers}. Tag 1 is the deduplication table. */
     private static final int REMOVED_MEMBERS_SECTION = 2;
 
+    private static final int SESSIONS_SECTION = 3;
+
     private final VersionSupport support;
     private volatile int clusterVersion = ClusterVersion.INITIAL;
     private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
+    private final SessionTable sessions = new SessionTable();
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support) {
@@ -52,6 +58,15 @@ public final class NodeState {
         return new NodeCommand(clusterVersion, NodeCommand.RAISE_VERSION, body);
     }
 
+    /** Returns the command for a body from the leader's {@code SessionExpirer}. */
+    public static NodeCommand expireSessionsCommand(Bytes body) {
+        return new NodeCommand(SessionCommand.CLUSTER_VERSION, NodeCommand.EXPIRE_SESSIONS, body);
+    }
+
+    public SessionTable sessions() {
+        return sessions;
+    }
+
     public VersionSupport support() {
         return support;
     }
@@ -74,6 +89,7 @@ public final class NodeState {
         requireSupported(command.clusterVersion());
         switch (command.type()) {
             case NodeCommand.RAISE_VERSION -> raise(command, deduplication);
+            case NodeCommand.EXPIRE_SESSIONS -> sessions.expire(command.body());
             default ->
                     throw new IllegalArgumentException(
                             "the node command has the unknown type " + command.type());
@@ -112,6 +128,9 @@ public final class NodeState {
     SortedMap<Integer, Bytes> sections() {
         SortedMap<Integer, Bytes> sections = new TreeMap<>();
         sections.put(REMOVED_MEMBERS_SECTION, removedMembers.encode());
+        if (!sessions.isEmpty()) {
+            sections.put(SESSIONS_SECTION, sessions.encode());
+        }
         return sections;
     }
 
@@ -124,6 +143,8 @@ public final class NodeState {
         Map<Integer, Bytes> unread = new TreeMap<>(sections);
         Bytes removed = unread.remove(REMOVED_MEMBERS_SECTION);
         removedMembers = removed == null ? RemovedMembers.NONE : RemovedMembers.decode(removed);
+        sessions.restore(unread.getOrDefault(SESSIONS_SECTION, Bytes.EMPTY));
+        unread.remove(SESSIONS_SECTION);
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "the snapshot header has the unknown sections " + unread.keySet());

@@ -14,6 +14,7 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.NodeCommand;
+import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -21,6 +22,7 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.internal.recorder.RaftStepper;
+import io.jangada.node.internal.session.SessionExpirer;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
@@ -81,6 +83,7 @@ public final class Driver<R> implements Part {
     private final RemovedMemberGuard removedMembers;
     private final VersionTracker versions;
     private final ClusterVersionRaiser versionRaiser;
+    private final SessionExpirer sessionExpirer;
 
     /** The last log index when the leader changed. A leader's own entries start there. */
     private long termStartIndex;
@@ -155,6 +158,9 @@ public final class Driver<R> implements Part {
                         versions,
                         config.core().electionTimeoutMin(),
                         this::startReadRound);
+        this.sessionExpirer =
+                new SessionExpirer(
+                        applier.state().sessions(), journal.payloadBytesMax() - ProposalId.BYTES);
         this.removedMembers = new RemovedMemberGuard(applier.state(), inbox::publishRemoved);
         this.membership =
                 new MembershipTracker(
@@ -279,6 +285,7 @@ public final class Driver<R> implements Part {
             expire(now);
             proposals.updateLimit(now, proposalLimit);
             reviewLeadership(now);
+            expireSessions(now);
             snapshots.tick(now, raft, this::step);
             if (lagDetector.update(now, raft.status(), raft.durableTerm())) {
                 failReads(Reason.BEHIND);
@@ -308,6 +315,17 @@ public final class Driver<R> implements Part {
     /** Whether this member leads and has applied all entries of earlier terms. */
     private boolean isCaughtUpLeader() {
         return isLeader() && applier.lastApplied() >= termStartIndex;
+    }
+
+    /** Clients cannot use their sessions while the disk is full, so that time is not idle time. */
+    private void expireSessions(long now) {
+        if (journal.isDiskFull()) {
+            sessionExpirer.restartTimers();
+        } else if (isCaughtUpLeader()) {
+            sessionExpirer.expireIdle(
+                    now,
+                    body -> proposeNodeCommand(NodeState.expireSessionsCommand(body).toPayload()));
+        }
     }
 
     private void startReadRound() {
@@ -606,6 +624,7 @@ public final class Driver<R> implements Part {
         leader = newLeader;
         termStartIndex = raft.status().lastLogIndex();
         versionRaiser.onLeaderChanged();
+        sessionExpirer.restartTimers();
         membership.onLeaderChanged(newLeader);
         forwarder.unblock();
         if (newLeader != null) {

@@ -130,8 +130,7 @@ final class ProposalForwarder<R> {
             int[] sizes = new int[batch.size()];
             for (int i = 0; i < sizes.length; i++) {
                 PendingProposal<R> pending = batch.get(i);
-                Payload payload =
-                        new ProposalId(config.self(), boot, pending.sequence).wrap(pending.command);
+                Payload payload = idOf(pending).wrap(pending.command);
                 payloads.add(payload);
                 sizes[i] = payload.size();
             }
@@ -154,8 +153,7 @@ final class ProposalForwarder<R> {
             unsentQueue.remove();
             return true;
         }
-        ProposalId id = new ProposalId(config.self(), boot, pending.sequence);
-        Fragment fragment = fragments.next(id, pending.command, now);
+        Fragment fragment = fragments.next(idOf(pending), pending.command, now);
         if (fragment == null) {
             return false;
         }
@@ -168,6 +166,10 @@ final class ProposalForwarder<R> {
         }
         blocked = !sent;
         return sent;
+    }
+
+    private ProposalId idOf(PendingProposal<R> pending) {
+        return new ProposalId(config.self(), boot, pending.sequence, pending.isSessionCommand());
     }
 
     /** Tells whether a leader is known and the WAL's queue has room. */

@@ -2,6 +2,7 @@ package io.jangada.node.internal.queue;
 
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.session.SessionReply;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 
@@ -11,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -33,6 +35,10 @@ public final class PendingProposals<R> {
         public final boolean fragmented;
 
         public final CompletableFuture<Outcome<R>> future = new CompletableFuture<>();
+
+        /** Null unless this is a session command, whose {@link #future} reports only failures. */
+        private final @Nullable CompletableFuture<SessionReply<R>> sessionReply;
+
         public long sequence;
 
         /** True if the proposal was sent to the current leader. */
@@ -45,13 +51,26 @@ public final class PendingProposals<R> {
         private boolean done;
 
         public PendingProposal(Bytes command, long deadline) {
-            this(command, deadline, false);
+            this(command, deadline, false, null);
         }
 
-        public PendingProposal(Bytes command, long deadline, boolean fragmented) {
+        public PendingProposal(
+                Bytes command,
+                long deadline,
+                boolean fragmented,
+                @Nullable CompletableFuture<SessionReply<R>> sessionReply) {
+            this.sessionReply = sessionReply;
             this.fragmented = fragmented;
             this.command = command;
             this.deadline = deadline;
+        }
+
+        public boolean isSessionCommand() {
+            return sessionReply != null;
+        }
+
+        public void completeSession(@Nullable SessionReply<R> reply) {
+            Objects.requireNonNull(sessionReply).complete(Objects.requireNonNull(reply));
         }
     }
 

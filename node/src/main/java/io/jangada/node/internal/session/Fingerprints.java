@@ -1,0 +1,21 @@
+package io.jangada.node.internal.session;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Hashes of 64 bits. */
+final class Fingerprints {
+    private Fingerprints() {}
+
+    /** Returns the first eight bytes of the SHA-256 of the remaining bytes. */
+    static long of(ByteBuffer bytes) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(bytes);
+            return ByteBuffer.wrap(digest.digest()).getLong();
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every Java platform has SHA-256", missing);
+        }
+    }
+}

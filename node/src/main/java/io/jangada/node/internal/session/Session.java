@@ -1,0 +1,29 @@
+package io.jangada.node.internal.session;
+
+import io.jangada.node.session.SessionId;
+
+import java.util.TreeMap;
+
+/** One row of the {@link SessionTable}, which alone changes the replicated fields. */
+final class Session {
+    final SessionId id;
+    final int idleTimeoutMillis;
+
+    /** The log index of the opening or of the latest request. The Raft thread reads it too. */
+    volatile long lastUsedIndex;
+
+    /** The highest value that a request has carried. Requests below it are refused. */
+    long firstIncomplete = 1;
+
+    /** The applied requests from {@link #firstIncomplete} on, by sequence number. */
+    final TreeMap<Long, AppliedRequest> requests = new TreeMap<>();
+
+    /** Not replicated, and owned by the Raft thread. */
+    final SessionExpirer.IdleTimer timer = new SessionExpirer.IdleTimer();
+
+    Session(SessionId id, int idleTimeoutMillis, long lastUsedIndex) {
+        this.id = id;
+        this.idleTimeoutMillis = idleTimeoutMillis;
+        this.lastUsedIndex = lastUsedIndex;
+    }
+}

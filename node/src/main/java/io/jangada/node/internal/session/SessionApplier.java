@@ -1,0 +1,181 @@
+package io.jangada.node.internal.session;
+
+import io.jangada.node.SessionOutcome;
+import io.jangada.node.StateMachine;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.ResultCodec;
+import io.jangada.node.session.SessionError;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionObserver;
+import io.jangada.node.session.SessionStats;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Applies {@link SessionCommand}s: passes the first attempt of a request to the state machine, and
+ * answers every later one from the {@link SessionTable} (Raft thesis §6.3). Owned by the apply
+ * thread.
+ */
+public final class SessionApplier<R> {
+    private final StateMachine<R> machine;
+    private final SessionTable table;
+    private final @Nullable GuardedCodec<R> codec;
+    private volatile SessionObserver observer = (index, request) -> {};
+    private volatile long retriesAnswered;
+    private volatile long responsesUnavailable;
+
+    public SessionApplier(StateMachine<R> machine, SessionTable table) {
+        this.machine = machine;
+        this.table = table;
+        ResultCodec<R> resultCodec = machine.resultCodec();
+        this.codec = resultCodec == null ? null : new GuardedCodec<>(resultCodec);
+    }
+
+    public boolean hasCodec() {
+        return codec != null;
+    }
+
+    public void observe(SessionObserver next) {
+        observer = next;
+    }
+
+    /**
+     * Applies the command at {@code index}.
+     *
+     * @param proposerBoot the random number that the proposing member drew at its start
+     * @param own whether this boot of this member proposed the command
+     * @return the reply, which may be null unless {@code own}
+     * @throws MissingCodecException if the state machine has no codec
+     */
+    public @Nullable SessionReply<R> apply(
+            long index, SessionCommand command, long proposerBoot, boolean own) {
+        GuardedCodec<R> results = requireCodec();
+        return switch (command) {
+            case SessionCommand.Open(int idleTimeoutMillis) -> {
+                SessionId id = new SessionId(index, nonce(index, proposerBoot));
+                table.open(id, idleTimeoutMillis);
+                yield new SessionReply.Opened<>(id);
+            }
+            case SessionCommand.Request request -> applyRequest(index, request, results, own);
+            case SessionCommand.Close(SessionId id) -> {
+                Session session = table.find(id);
+                if (session != null) {
+                    table.remove(session);
+                }
+                yield new SessionReply.Closed<>();
+            }
+        };
+    }
+
+    /** The hash keeps a client that knows one session's id from deriving another's. */
+    private static long nonce(long index, long proposerBoot) {
+        return Fingerprints.of(
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(proposerBoot).putLong(index).flip());
+    }
+
+    private @Nullable SessionReply<R> applyRequest(
+            long index, SessionCommand.Request request, GuardedCodec<R> results, boolean own) {
+        RequestId id = request.id();
+        Session session = table.find(id.session());
+        if (session == null) {
+            return SessionReply.rejected(SessionError.EXPIRED);
+        }
+        table.use(session, index, id.firstIncomplete());
+        if (id.sequence() < session.firstIncomplete) {
+            return SessionReply.rejected(SessionError.STALE_SEQUENCE);
+        }
+        AppliedRequest first = session.requests.get(id.sequence());
+        if (first != null) {
+            if (first.fingerprint != request.fingerprint()) {
+                return SessionReply.rejected(SessionError.COMMAND_MISMATCH);
+            }
+            return own ? answerRetry(first, results) : null;
+        }
+        R result = machine.apply(index, request.command());
+        Bytes summary = results.summarize(index, result);
+        Bytes response = results.encode(index, result);
+        table.remember(
+                session,
+                id.sequence(),
+                new AppliedRequest(index, request.fingerprint(), summary, response));
+        observer.executed(index, id);
+        return new SessionReply.Answered<>(new SessionOutcome.Applied<>(index, result, false));
+    }
+
+    private SessionReply<R> answerRetry(AppliedRequest first, GuardedCodec<R> results) {
+        SessionOutcome<R> outcome = results.decode(first);
+        if (outcome instanceof SessionOutcome.Applied) {
+            retriesAnswered = stats().retriesAnswered() + 1;
+        } else {
+            responsesUnavailable = stats().responsesUnavailable() + 1;
+        }
+        return new SessionReply.Answered<>(outcome);
+    }
+
+    /**
+     * Called after a snapshot was restored.
+     *
+     * @throws MissingCodecException if it holds sessions and the state machine has no codec
+     */
+    public void onRestored() {
+        if (!table.isEmpty()) {
+            requireCodec();
+        }
+    }
+
+    private GuardedCodec<R> requireCodec() {
+        if (codec == null) {
+            throw new MissingCodecException(machine);
+        }
+        return codec;
+    }
+
+    public SessionStats stats() {
+        return new LiveStats();
+    }
+
+    private final class LiveStats implements SessionStats {
+        @Override
+        public int sessions() {
+            return table.sessionCount();
+        }
+
+        @Override
+        public int requests() {
+            return table.requestCount();
+        }
+
+        @Override
+        public long cachedBytes() {
+            return table.cachedBytes();
+        }
+
+        @Override
+        public long retriesAnswered() {
+            return retriesAnswered;
+        }
+
+        @Override
+        public long responsesUnavailable() {
+            return responsesUnavailable;
+        }
+
+        @Override
+        public long expired() {
+            return table.expiredCount();
+        }
+
+        @Override
+        public long evicted() {
+            return table.evictedCount();
+        }
+
+        @Override
+        public long codecFailures() {
+            return codec == null ? 0 : codec.failures();
+        }
+    }
+}

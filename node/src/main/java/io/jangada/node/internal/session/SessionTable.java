@@ -1,0 +1,181 @@
+package io.jangada.node.internal.session;
+
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionLimits;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The open sessions and the requests that they remember, kept within the {@link SessionLimits}. It
+ * is part of the replicated state and depends only on the log.
+ *
+ * <p>Which sessions and requests exist depends on counts alone, never on the size of a response. A
+ * codec that differs between members therefore cannot make them apply different commands.
+ *
+ * <p>The apply thread changes the table. Other threads may iterate {@link #sessions} and read the
+ * counts.
+ */
+public final class SessionTable {
+    private final ConcurrentSkipListMap<Long, Session> byOpeningIndex =
+            new ConcurrentSkipListMap<>();
+    private final TreeMap<Long, Session> byLastUsedIndex = new TreeMap<>();
+
+    /** The requests that have a response, by log index. */
+    private final TreeMap<Long, AppliedRequest> cached = new TreeMap<>();
+
+    private volatile int sessionCount;
+    private volatile int requestCount;
+    private volatile long cachedBytes;
+    private volatile long expiredCount;
+    private volatile long evictedCount;
+
+    /** Returns the session, or null if it has ended or never existed. */
+    @Nullable Session find(SessionId id) {
+        Session session = byOpeningIndex.get(id.index());
+        return session != null && session.id.nonce() == id.nonce() ? session : null;
+    }
+
+    void open(SessionId id, int idleTimeoutMillis) {
+        add(new Session(id, idleTimeoutMillis, id.index()));
+        enforceLimits();
+    }
+
+    /** Records a request at {@code index}, and forgets the requests that it declares complete. */
+    void use(Session session, long index, long firstIncomplete) {
+        byLastUsedIndex.remove(session.lastUsedIndex);
+        session.lastUsedIndex = index;
+        byLastUsedIndex.put(index, session);
+        if (firstIncomplete > session.firstIncomplete) {
+            session.firstIncomplete = firstIncomplete;
+            forget(session.requests.headMap(firstIncomplete));
+        }
+    }
+
+    /** Remembers the request with which {@code session} was last used. */
+    void remember(Session session, long sequence, AppliedRequest request) {
+        session.requests.put(sequence, request);
+        count(request);
+        enforceLimits();
+    }
+
+    void remove(Session session) {
+        byOpeningIndex.remove(session.id.index());
+        byLastUsedIndex.remove(session.lastUsedIndex);
+        sessionCount = byLastUsedIndex.size();
+        forget(session.requests);
+    }
+
+    /**
+     * Applies the body of an expiry command from {@link SessionExpirer}. A session that was used
+     * after the leader looked at it stays open.
+     *
+     * @throws IllegalArgumentException if the body is malformed
+     */
+    public void expire(Bytes body) {
+        for (long lastUsedIndex : SessionExpirer.decode(body)) {
+            Session idle = byLastUsedIndex.get(lastUsedIndex);
+            if (idle != null) {
+                remove(idle);
+                expiredCount = expiredCount() + 1;
+            }
+        }
+    }
+
+    private void add(Session session) {
+        byOpeningIndex.put(session.id.index(), session);
+        byLastUsedIndex.put(session.lastUsedIndex, session);
+        sessionCount = byLastUsedIndex.size();
+        session.requests.values().forEach(this::count);
+    }
+
+    private void count(AppliedRequest request) {
+        requestCount = requestCount() + 1;
+        if (request.response != null) {
+            cached.put(request.index, request);
+            cachedBytes = cachedBytes() + request.response.size();
+        }
+    }
+
+    private void forget(Map<Long, AppliedRequest> requests) {
+        requestCount = requestCount() - requests.size();
+        requests.values().forEach(this::dropResponse);
+        requests.clear();
+    }
+
+    private void dropResponse(AppliedRequest request) {
+        if (request.response != null) {
+            cached.remove(request.index);
+            cachedBytes = cachedBytes() - request.response.size();
+            request.response = null;
+        }
+    }
+
+    /** The session in use is evicted last, and one window is far below the limit on requests. */
+    private void enforceLimits() {
+        while (sessionCount > SessionLimits.SESSIONS_MAX
+                || requestCount > SessionLimits.REQUESTS_MAX) {
+            remove(byLastUsedIndex.firstEntry().getValue());
+            evictedCount = evictedCount() + 1;
+        }
+        while (cachedBytes > SessionLimits.CACHE_BYTES_MAX) {
+            dropResponse(cached.firstEntry().getValue());
+        }
+    }
+
+    /** Encodes the table for a snapshot. Equal tables have equal bytes, and an empty one none. */
+    public Bytes encode() {
+        return SessionSnapshot.encode(sessions());
+    }
+
+    /**
+     * Replaces the table with the result of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if the bytes are malformed
+     */
+    public void restore(Bytes bytes) {
+        List<Session> restored = SessionSnapshot.decode(bytes);
+        List.copyOf(sessions()).forEach(this::remove);
+        restored.forEach(this::add);
+    }
+
+    /** An upper bound of the size of {@link #encode}. */
+    public long snapshotBytes() {
+        return SessionSnapshot.bytesMax(sessionCount, requestCount, cachedBytes);
+    }
+
+    /** The sessions in the order of their opening. */
+    Collection<Session> sessions() {
+        return byOpeningIndex.values();
+    }
+
+    public boolean isEmpty() {
+        return sessionCount == 0;
+    }
+
+    int sessionCount() {
+        return sessionCount;
+    }
+
+    int requestCount() {
+        return requestCount;
+    }
+
+    long cachedBytes() {
+        return cachedBytes;
+    }
+
+    long expiredCount() {
+        return expiredCount;
+    }
+
+    long evictedCount() {
+        return evictedCount;
+    }
+}
