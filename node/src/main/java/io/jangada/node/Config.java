@@ -145,6 +145,27 @@ public record Config(
         return withFlightRecorder(bytes);
     }
 
+    /** Returns a copy with the given initial configuration. */
+    public Config withMembers(Members initial) {
+        return new Config(
+                self,
+                initial,
+                group,
+                core,
+                proposalsMax,
+                proposalBytesMax,
+                readsMax,
+                commandBytesMax,
+                framesMax,
+                frameBytesMax,
+                applyBytesMax,
+                applyLagMax,
+                requestTimeout,
+                blackBoxBytes,
+                snapshots,
+                priority);
+    }
+
     /** Returns a copy with the given snapshot policy. */
     public Config withSnapshots(SnapshotPolicy policy) {
         return with(requestTimeout, blackBoxBytes, policy, priority);

@@ -2,10 +2,12 @@ package io.jangada.node.storage;
 
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
+import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 
 /** The result of recovery: an open journal, or the reason why the member must not start. */
 public sealed interface Opening {
@@ -38,6 +40,15 @@ public sealed interface Opening {
          */
         public boolean isLost() {
             return suspectFrom < log.first();
+        }
+
+        /** The index of the first configuration in {@code log} that has {@code member}, or -1. */
+        public long firstIndexWith(ServerId member) {
+            return log.configurations().entrySet().stream()
+                    .filter(entry -> entry.getValue().all().contains(member))
+                    .mapToLong(Map.Entry::getKey)
+                    .findFirst()
+                    .orElse(-1);
         }
     }
 

@@ -26,7 +26,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 
 /**
@@ -178,11 +177,7 @@ public record DataDirectory(
         if (bootstrap.mode() == ClusterBootstrap.Mode.BEGUN) {
             return 0;
         }
-        return storage.log().configurations().entrySet().stream()
-                .filter(entry -> entry.getValue().all().contains(bootstrap.memberId()))
-                .mapToLong(Map.Entry::getKey)
-                .findFirst()
-                .orElse(PeerHandshake.NO_INDEX);
+        return storage.firstIndexWith(bootstrap.memberId());
     }
 
     /** Whether a configuration in the log or in the snapshot contains {@code member}. */
