@@ -2,7 +2,7 @@
 module io.jangada.embedded {
     requires transitive io.jangada.node;
     requires io.jangada.tls;
-    requires io.jangada.transport;
+    requires transitive io.jangada.transport;
     requires static org.jspecify;
 
     exports io.jangada.embedded;

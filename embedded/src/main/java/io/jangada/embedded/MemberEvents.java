@@ -1,0 +1,136 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.EventQueue.Event;
+import io.jangada.embedded.EventQueue.Kind;
+import io.jangada.node.Stop;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Takes a member's events on its threads, and queues them for each listener. It keeps the latest
+ * event of each kind for listeners that are added later. Thread-safe, and never blocks.
+ */
+final class MemberEvents implements Stop {
+    static final int LISTENERS_MAX = 64;
+
+    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final Event NO_LEADER = new Event(Kind.ROLE, RaftListener::onNoLeader);
+
+    private final ServerId self;
+    private final Executor executor;
+    private final CompletableFuture<Void> removed = new CompletableFuture<>();
+
+    // Guarded by this.
+    private final List<EventQueue> queues = new ArrayList<>();
+    private final Map<Kind, Event> latest = new EnumMap<>(Kind.class);
+    private @Nullable Membership membership;
+
+    private volatile Members committed = Members.NONE;
+    private volatile @Nullable String stopReason;
+
+    MemberEvents(ServerId self, Executor executor) {
+        this.self = self;
+        this.executor = executor;
+    }
+
+    synchronized void addListener(RaftListener listener) {
+        if (queues.size() == LISTENERS_MAX) {
+            throw new IllegalStateException(
+                    "a member takes at most " + LISTENERS_MAX + " listeners");
+        }
+        EventQueue queue = new EventQueue(listener, executor);
+        queues.add(queue);
+        latest.values().forEach(queue::add);
+    }
+
+    private synchronized void publish(Event event) {
+        latest.put(event.kind(), event);
+        queues.forEach(queue -> queue.add(event));
+    }
+
+    private synchronized void publishRole(Event event) {
+        if (stopReason == null && !event.equals(latest.get(Kind.ROLE))) {
+            publish(event);
+        }
+    }
+
+    public void onLeading(long term) {
+        publishRole(new Event(Kind.ROLE, listener -> listener.onLeading(term)));
+    }
+
+    public void onFollowing(ServerId leader, long term) {
+        publishRole(new Event(Kind.ROLE, listener -> listener.onFollowing(leader.value(), term)));
+    }
+
+    public void onNoLeader() {
+        publishRole(NO_LEADER);
+    }
+
+    public synchronized void onMembershipChanged(Members members) {
+        committed = members;
+        Membership next = new Membership(members);
+        if (!next.equals(membership) && !next.voters().isEmpty()) {
+            membership = next;
+            publish(new Event(Kind.MEMBERSHIP, listener -> listener.onMembershipChanged(next)));
+        }
+    }
+
+    @Override
+    public void fatal(String reason, @Nullable Throwable cause) {
+        String line = "member " + self.value() + " has failed: " + withLibraryAdvice(reason);
+        synchronized (this) {
+            markStopped(line);
+            publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));
+        }
+        LOG.log(Level.ERROR, line, cause);
+    }
+
+    /** The node's advice is written for operators of the server. */
+    private static String withLibraryAdvice(String reason) {
+        return reason.contains("jangada member readmit")
+                ? reason + " (with RaftNode: readmitMember, or removeMember and addMember)"
+                : reason;
+    }
+
+    @Override
+    public void removed(String why) {
+        synchronized (this) {
+            markStopped("member " + self.value() + " was removed from the cluster");
+            publish(new Event(Kind.REMOVED, RaftListener::onRemoved));
+        }
+        removed.complete(null);
+    }
+
+    /** Ends the member's role and makes new requests fail. The first reason stays. */
+    synchronized void markStopped(String reason) {
+        if (stopReason == null) {
+            onNoLeader();
+            stopReason = reason;
+        }
+    }
+
+    /** Why the member has stopped for good, or null. */
+    @Nullable String stopReason() {
+        return stopReason;
+    }
+
+    /** Completes when the member learns of its removal. */
+    CompletableFuture<Void> removal() {
+        return removed;
+    }
+
+    /** The latest configuration that this member knows to be committed. */
+    Members committed() {
+        return committed;
+    }
+}

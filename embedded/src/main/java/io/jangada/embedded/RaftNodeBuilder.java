@@ -1,0 +1,443 @@
+package io.jangada.embedded;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Config;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.StateMachine;
+import io.jangada.node.VersionSupport;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+import io.jangada.tls.Demands;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Names;
+import io.jangada.tls.Tls;
+import io.jangada.tls.Trust;
+import io.jangada.transport.Addresses;
+import io.jangada.transport.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+
+/**
+ * Configures and starts a {@link RaftNode}. Get one from {@link RaftNode#builder}.
+ *
+ * <p>{@link #cluster}, {@link #directory} and {@link #self} are required. The first start on a
+ * directory also needs either {@link #member} for every founding member, or {@link #join}.
+ * Addresses outside the loopback interface need {@link #tls(Path, Path, Path) tls} or {@link
+ * #plaintext}.
+ *
+ * <p>An invalid setting causes an {@link IllegalArgumentException} that names it. A builder is not
+ * thread-safe, and starts one member.
+ *
+ * @param <R> the result type of the state machine
+ */
+public final class RaftNodeBuilder<R> {
+    /** Not {@link ClusterVersion#LATEST}: a newer library must not raise the version by itself. */
+    private static final int DEFAULT_CLUSTER_VERSION = 2;
+
+    private static final int MEMBERS_MAX = 64;
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    private final StateMachine<R> machine;
+    private final SortedMap<ServerId, String> members = new TreeMap<>();
+    private final SortedMap<ServerId, Integer> priorities = new TreeMap<>();
+    private final List<String> seeds = new ArrayList<>();
+    private final List<RaftListener> listeners = new ArrayList<>();
+    private @Nullable String cluster;
+    private @Nullable Path directory;
+    private @Nullable ServerId self;
+    private @Nullable String listen;
+    private @Nullable TlsSource tls;
+    private boolean plaintext;
+    private @Nullable Executor executor;
+    private Duration electionTimeout = Duration.ofSeconds(1);
+    private @Nullable Duration heartbeatInterval;
+    private @Nullable Duration requestTimeout;
+    private Duration joinTimeout = Duration.ofSeconds(30);
+    private int maxClusterVersion = DEFAULT_CLUSTER_VERSION;
+    private int commandBytesMax = 4 << 20;
+    private long snapshotAfterEntries = SnapshotPolicy.DEFAULT.entries();
+    private long snapshotAfterBytes = SnapshotPolicy.DEFAULT.bytes();
+    private Duration snapshotInterval = Duration.ofNanos(SnapshotPolicy.DEFAULT.time());
+    private long retainedEntries = SnapshotPolicy.DEFAULT.keepEntries();
+    private boolean started;
+
+    private interface TlsSource {
+        PeerTls load() throws IOException;
+    }
+
+    RaftNodeBuilder(StateMachine<R> machine) {
+        this.machine = Arguments.requireNonNull("the state machine", machine);
+    }
+
+    /**
+     * Sets the cluster's name: 1 to 64 letters, digits, dots, hyphens and underscores. Members of
+     * clusters with different names refuse each other, and each other's directories.
+     */
+    public RaftNodeBuilder<R> cluster(String name) {
+        this.cluster = requireClusterName(name);
+        return this;
+    }
+
+    static String requireClusterName(String name) {
+        if (!NAME.matcher(Arguments.requireNonNull("cluster", name)).matches()) {
+            throw new IllegalArgumentException(
+                    "cluster must be 1 to 64 letters, digits and . _ -, was "
+                            + Arguments.quote(name));
+        }
+        return name;
+    }
+
+    /** Sets this member's data directory, which is created if it does not exist. */
+    public RaftNodeBuilder<R> directory(Path directory) {
+        this.directory = Arguments.requireNonNull("directory", directory);
+        return this;
+    }
+
+    /** Sets this member's id, a positive number. A cluster never reuses a removed member's id. */
+    public RaftNodeBuilder<R> self(long id) {
+        this.self = Arguments.requireId("self", id);
+        return this;
+    }
+
+    /**
+     * Names a founding member. Give every founding member the same list, itself included; members
+     * with different lists refuse each other. Only the first start on a directory uses the list.
+     *
+     * @param address {@code host:port}, at which the other members reach it
+     */
+    public RaftNodeBuilder<R> member(long id, String address) {
+        ServerId member = Arguments.requireId("member id", id);
+        String checked = PeerUrls.requirePeerAddress("the address of member " + id, address);
+        if (members.containsKey(member)) {
+            throw new IllegalArgumentException("member " + id + " is given twice");
+        }
+        if (members.containsValue(checked)) {
+            throw new IllegalArgumentException(
+                    "member " + id + " has the same address as another member, " + checked);
+        }
+        Arguments.requireRange("the number of members", members.size() + 1L, 1, MEMBERS_MAX);
+        members.put(member, checked);
+        return this;
+    }
+
+    /**
+     * Makes this member join a running cluster, to which {@code RaftNode.addMember} adds it before
+     * or after the start. The first start on a directory asks one of the seeds for the cluster's
+     * identity and members; later starts do not need them. It requires {@link #listen}.
+     *
+     * @param seeds the {@code host:port} of one or more members
+     */
+    public RaftNodeBuilder<R> join(String... seeds) {
+        Arguments.requireRange(
+                "the number of addresses for join",
+                Arguments.requireNonNull("join", seeds).length,
+                1,
+                MEMBERS_MAX - this.seeds.size());
+        for (String seed : seeds) {
+            this.seeds.add(PeerUrls.requirePeerAddress("join", seed));
+        }
+        return this;
+    }
+
+    /** Sets how long the first start with {@link #join} waits for a seed. The default is 30 s. */
+    public RaftNodeBuilder<R> joinTimeout(Duration timeout) {
+        this.joinTimeout = Arguments.requireDuration("joinTimeout", timeout);
+        return this;
+    }
+
+    /**
+     * Sets the {@code host:port} on which this member listens for its peers, such as {@code
+     * 0.0.0.0:7000}. The default is its own address among the founding members.
+     */
+    public RaftNodeBuilder<R> listen(String address) {
+        this.listen = PeerUrls.requireAddress("listen", address);
+        return this;
+    }
+
+    /**
+     * Turns on mutual TLS with PEM files. New connections use the files' current contents, so they
+     * can be replaced while the member runs.
+     *
+     * @param authority the certificates of the authorities that sign the members' certificates
+     * @param certificate this member's certificate, which must name the host of its address and
+     *     allow both server and client authentication
+     * @param key the certificate's private key, without a password
+     */
+    public RaftNodeBuilder<R> tls(Path authority, Path certificate, Path key) {
+        Arguments.requireNonNull("tls authority", authority);
+        Arguments.requireNonNull("tls certificate", certificate);
+        Arguments.requireNonNull("tls key", key);
+        this.tls =
+                () -> {
+                    Identity identity = Identity.of(certificate, key);
+                    Trust trust = Trust.of(authority, null, Demands.NONE);
+                    return new PeerTls(
+                            identity,
+                            identity,
+                            trust,
+                            true,
+                            Tls.PROTOCOLS,
+                            List.of(),
+                            Names::covers);
+                };
+        return this;
+    }
+
+    /** Turns on TLS with key and trust managers of your own, such as those of a key store. */
+    public RaftNodeBuilder<R> tls(PeerTls tls) {
+        Arguments.requireNonNull("tls", tls);
+        this.tls = () -> tls;
+        return this;
+    }
+
+    /**
+     * Allows connections without TLS beyond the loopback interface. Any host that reaches a
+     * member's port can then read and change the replicated state.
+     */
+    public RaftNodeBuilder<R> plaintext() {
+        this.plaintext = true;
+        return this;
+    }
+
+    /**
+     * Adds a listener. It may be called before {@link #start} returns, so a listener that needs the
+     * member is better added with {@link RaftNode#addListener}.
+     */
+    public RaftNodeBuilder<R> listener(RaftListener listener) {
+        Arguments.requireRange(
+                "the number of listeners", listeners.size() + 1L, 1, MemberEvents.LISTENERS_MAX);
+        listeners.add(Arguments.requireNonNull("listener", listener));
+        return this;
+    }
+
+    /**
+     * Sets the executor that completes futures and calls listeners. It may block or reject tasks,
+     * but must not discard them; rejected tasks run on the member's own callback threads, which are
+     * also the default. The member does not shut it down.
+     */
+    public RaftNodeBuilder<R> executor(Executor executor) {
+        this.executor = Arguments.requireNonNull("executor", executor);
+        return this;
+    }
+
+    /**
+     * Sets the shortest time without a leader's messages after which a member starts an election,
+     * from 10 ms to 10 minutes. The default is 1 s. Use the same value on all members.
+     */
+    public RaftNodeBuilder<R> electionTimeout(Duration timeout) {
+        long millis = Arguments.requireDuration("electionTimeout", timeout).toMillis();
+        Arguments.requireRange("electionTimeout in ms", millis, 10, 600_000);
+        this.electionTimeout = timeout;
+        return this;
+    }
+
+    /**
+     * Sets the interval between a leader's heartbeats, at most a third of the election timeout. The
+     * default is a tenth of it.
+     */
+    public RaftNodeBuilder<R> heartbeatInterval(Duration interval) {
+        this.heartbeatInterval = Arguments.requireDuration("heartbeatInterval", interval);
+        return this;
+    }
+
+    /**
+     * Sets how long a request may take, which must be longer than the election timeout. The default
+     * is 5 s plus two election timeouts.
+     */
+    public RaftNodeBuilder<R> requestTimeout(Duration timeout) {
+        this.requestTimeout = Arguments.requireDuration("requestTimeout", timeout);
+        return this;
+    }
+
+    /**
+     * Sets the highest {@linkplain ClusterVersion cluster version} that this member allows. The
+     * default is 2, and a newer library keeps that default. Version 1 has no sessions and no
+     * re-admission. A cluster's version never falls.
+     */
+    public RaftNodeBuilder<R> maxClusterVersion(int version) {
+        Arguments.requireRange(
+                "maxClusterVersion", version, ClusterVersion.INITIAL, ClusterVersion.LATEST);
+        this.maxClusterVersion = version;
+        return this;
+    }
+
+    /**
+     * Sets the size of the largest command, up to 1 GiB. The default is 4 MiB. Every member needs
+     * heap for twice this size.
+     */
+    public RaftNodeBuilder<R> commandBytesMax(int bytes) {
+        Arguments.requireRange("commandBytesMax", bytes, 1, 1 << 30);
+        this.commandBytesMax = bytes;
+        return this;
+    }
+
+    /** Sets the number of log entries after which a snapshot is due. The default is 1,000,000. */
+    public RaftNodeBuilder<R> snapshotAfterEntries(long entries) {
+        this.snapshotAfterEntries =
+                Arguments.requireRange("snapshotAfterEntries", entries, 1, Long.MAX_VALUE);
+        return this;
+    }
+
+    /** Sets the bytes of log after which a snapshot is due. The default is 256 MiB. */
+    public RaftNodeBuilder<R> snapshotAfterBytes(long bytes) {
+        this.snapshotAfterBytes =
+                Arguments.requireRange("snapshotAfterBytes", bytes, 1, Long.MAX_VALUE);
+        return this;
+    }
+
+    /** Sets the time after which a snapshot of a changed state is due. The default is one hour. */
+    public RaftNodeBuilder<R> snapshotInterval(Duration interval) {
+        this.snapshotInterval = Arguments.requireDuration("snapshotInterval", interval);
+        return this;
+    }
+
+    /**
+     * Sets the most log entries to keep before a snapshot, for followers that were briefly away.
+     * The default is 100,000. At most 32 MiB are kept in any case.
+     */
+    public RaftNodeBuilder<R> retainedEntries(long entries) {
+        this.retainedEntries =
+                Arguments.requireRange("retainedEntries", entries, 0, Long.MAX_VALUE);
+        return this;
+    }
+
+    /**
+     * Sets a member's priority as leader; the default is 0. A leader hands over to an up-to-date
+     * voter with a higher priority. Use the same priorities on all members.
+     */
+    public RaftNodeBuilder<R> leaderPriority(long id, int priority) {
+        priorities.put(Arguments.requireId("leaderPriority id", id), priority);
+        return this;
+    }
+
+    /**
+     * Recovers the directory, starts listening and returns. It does not wait for a leader; see
+     * {@code RaftNode.awaitReady}. If it throws, it has left no thread, port or lock behind.
+     *
+     * @throws IllegalArgumentException if a setting is missing or contradicts another
+     * @throws IllegalStateException if this builder has already started a member
+     * @throws IOException if the directory, a TLS file or the port cannot be used, or if no seed
+     *     responds; the message says why
+     */
+    public RaftNode<R> start() throws IOException {
+        if (started) {
+            throw new IllegalStateException(
+                    "this builder has already started a member; every start needs a new builder"
+                            + " and a state machine in its initial state");
+        }
+        try (MemberStarter starter = new MemberStarter(settings())) {
+            starter.open();
+            started = true; // From here on the state machine may have applied commands.
+            return starter.start(machine);
+        }
+    }
+
+    private MemberSettings settings() throws IOException {
+        String name = required("cluster", cluster);
+        Path path = required("directory", directory);
+        ServerId id = required("self", self);
+        check(
+                members.isEmpty() || seeds.isEmpty(),
+                "member and join exclude each other: a founding member lists all founding"
+                        + " members, and a later one only joins");
+        check(
+                members.isEmpty() || members.containsKey(id),
+                "self is %d, but no member has that id; a member that is added later uses join"
+                        .formatted(id.value()));
+        check(seeds.isEmpty() || listen != null, "listen is required with join");
+        check(tls == null || !plaintext, "tls and plaintext exclude each other");
+        PeerUrls urls = new PeerUrls(tls != null, plaintext);
+        Addresses founders = Addresses.NONE;
+        for (Map.Entry<ServerId, String> member : members.entrySet()) {
+            String url = urls.toUrl("the member address", member.getValue());
+            founders = founders.with(member.getKey(), List.of(url));
+        }
+        return new MemberSettings(
+                name,
+                path,
+                founders,
+                seeds.stream().map(seed -> urls.toUrl("the join address", seed)).toList(),
+                joinTimeout,
+                listen == null ? null : urls.toUrl("the listen address", listen),
+                urls,
+                config(id),
+                VersionSupport.of("", maxClusterVersion),
+                loadTls(),
+                executor,
+                List.copyOf(listeners));
+    }
+
+    private @Nullable PeerTls loadTls() throws IOException {
+        try {
+            return tls == null ? null : tls.load();
+        } catch (IOException unusable) {
+            String what =
+                    unusable instanceof FileSystemException
+                            ? unusable.toString()
+                            : unusable.getMessage();
+            throw new IOException("tls: " + what, unusable);
+        }
+    }
+
+    private Config config(ServerId id) {
+        long electionMillis = electionTimeout.toMillis();
+        long heartbeatMillis =
+                heartbeatInterval == null ? electionMillis / 10 : heartbeatInterval.toMillis();
+        check(
+                3 * heartbeatMillis <= electionMillis,
+                "heartbeatInterval must be at most a third of electionTimeout (%d ms), was %d ms"
+                        .formatted(electionMillis, heartbeatMillis));
+        SortedMap<ServerId, Integer> preferred = new TreeMap<>(priorities);
+        SnapshotPolicy defaults = SnapshotPolicy.DEFAULT;
+        Config config =
+                Config.of(
+                                id,
+                                Members.NONE,
+                                Settings.of((int) heartbeatMillis, (int) electionMillis))
+                        .withCommandBytesMax(commandBytesMax)
+                        .withPriority(member -> preferred.getOrDefault(member, 0))
+                        .withSnapshots(
+                                new SnapshotPolicy(
+                                        snapshotAfterBytes,
+                                        snapshotAfterEntries,
+                                        snapshotInterval.toNanos(),
+                                        defaults.keepBytes(),
+                                        retainedEntries,
+                                        defaults.bytesPerSecond(),
+                                        defaults.fetchTimeout()));
+        if (requestTimeout == null) {
+            return config;
+        }
+        check(
+                requestTimeout.compareTo(electionTimeout) > 0,
+                "requestTimeout must be longer than electionTimeout (%d ms), was %d ms"
+                        .formatted(electionMillis, requestTimeout.toMillis()));
+        return config.withRequestTimeout(requestTimeout.toNanos());
+    }
+
+    private static <T> T required(String setting, @Nullable T value) {
+        if (value == null) {
+            throw new IllegalArgumentException(setting + " is required, but was not set");
+        }
+        return value;
+    }
+
+    private static void check(boolean holds, String message) {
+        if (!holds) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}

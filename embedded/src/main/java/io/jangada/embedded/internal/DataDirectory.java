@@ -1,0 +1,134 @@
+package io.jangada.embedded.internal;
+
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.DurableText;
+import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Recovery;
+import io.jangada.transport.IncarnationFile;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The locked data directory of an embedded member. The file {@code cluster} holds the {@link
+ * ClusterRecord}; {@code member/} holds the write-ahead log, the snapshots, the identity and the
+ * boots; {@code peers} holds the incarnations of the other members.
+ */
+public final class DataDirectory implements Closeable {
+    /** The file that holds the {@link ClusterRecord}. */
+    public static final String CLUSTER = "cluster";
+
+    /** The subdirectory that {@link Recovery} opens. */
+    public static final String MEMBER = "member";
+
+    /** The file with the incarnation that each peer reported for its data directory. */
+    public static final String PEERS = "peers";
+
+    private static final String IDENTITY = "identity";
+    private static final int RECORD_BYTES_MAX = 1 << 20;
+
+    private final Path path;
+
+    /** Serves only as the lock, which has to cover the record as well as the storage. */
+    private final Disk lock;
+
+    private DataDirectory(Path path, Disk lock) {
+        this.path = path;
+        this.lock = lock;
+    }
+
+    /**
+     * Creates the directory if it does not exist, and locks it until {@link #close}.
+     *
+     * @throws IOException if it is in use, is not writable, or is not a {@code RaftNode}'s
+     */
+    public static DataDirectory lock(Path path) throws IOException {
+        if (Files.exists(path.resolve(IDENTITY))) {
+            throw madeByNode(path);
+        }
+        try {
+            Disk disk = FileDisk.open(path);
+            disk.lock("process " + ProcessHandle.current().pid());
+            return new DataDirectory(path, disk);
+        } catch (FileSystemException unusable) {
+            throw new IOException("directory " + path + " cannot be used: " + unusable, unusable);
+        }
+    }
+
+    private static IOException madeByNode(Path path) {
+        return new IOException(
+                ("directory %s holds a member's storage but no file \"%s\". If Node.open created"
+                                + " it, keep opening it with Node.open: RaftNode cannot")
+                        .formatted(path, CLUSTER));
+    }
+
+    /**
+     * Reads the record of the directory at {@code path}, which need not be locked.
+     *
+     * @return null if the directory is new
+     * @throws IOException if the record is corrupt, or is missing from a directory with data
+     */
+    public static @Nullable ClusterRecord readRecord(Path path) throws IOException {
+        Path file = path.resolve(CLUSTER);
+        if (!Files.exists(file)) {
+            if (Files.exists(path.resolve(MEMBER).resolve(IDENTITY))) {
+                throw madeByNode(path);
+            }
+            return null;
+        }
+        if (!Files.isRegularFile(file) || Files.size(file) > RECORD_BYTES_MAX) {
+            throw new IOException(file + " was not written by RaftNode");
+        }
+        try {
+            return ClusterRecord.decode(
+                    new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException | IllegalStateException invalid) {
+            throw new IOException(file + " " + invalid.getMessage(), invalid);
+        }
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Replaces the record, durably. */
+    public void writeRecord(ClusterRecord record) throws IOException {
+        DurableText.write(path.resolve(CLUSTER), record.encode());
+    }
+
+    /** Opens the storage's subdirectory, and creates it if it does not exist. */
+    public Disk openMemberDisk() throws IOException {
+        return FileDisk.open(path.resolve(MEMBER));
+    }
+
+    /** Recovers the storage. The caller closes its journal. */
+    public Opening.Recovered recover(ClusterRecord record) throws IOException {
+        return switch (Recovery.open(
+                openMemberDisk(),
+                record.expectedIdentity(),
+                record.isOnlyMember(),
+                Limits.DEFAULT)) {
+            case Opening.Refused(String reason) ->
+                    throw new IOException("directory " + path + ": " + reason);
+            case Opening.Recovered storage -> storage;
+        };
+    }
+
+    public IncarnationFile openPeers() throws IOException {
+        return IncarnationFile.open(path.resolve(PEERS));
+    }
+
+    /** Releases the lock. */
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

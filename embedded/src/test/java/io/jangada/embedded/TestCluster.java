@@ -1,0 +1,148 @@
+package io.jangada.embedded;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Members with a {@link Counter} each, on loopback ports. */
+final class TestCluster implements AutoCloseable {
+    /** Generous, because the machine may be busy. */
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
+
+    private final Path root;
+    private final Map<Long, String> addresses = new TreeMap<>();
+    private final Map<Long, Counter> counters = new TreeMap<>();
+    private final Map<Long, RaftNode<Long>> running = new TreeMap<>();
+
+    TestCluster(Path root) {
+        this.root = root;
+    }
+
+    /** The port is below the ephemeral range, so that no outgoing connection takes it. */
+    static int freePort() {
+        while (true) {
+            int port = ThreadLocalRandom.current().nextInt(13_000, 31_000);
+            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                if (USED_PORTS.add(port)) {
+                    return port;
+                }
+            } catch (IOException taken) {
+                USED_PORTS.add(port);
+            }
+        }
+    }
+
+    static void await(String description, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("timed out: " + description);
+            }
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    /** Returns the exception with which {@code request} fails. */
+    static RaftException failureOf(CompletableFuture<?> request) {
+        try {
+            throw new AssertionError("succeeded with " + request.join());
+        } catch (CompletionException failed) {
+            return (RaftException) Objects.requireNonNull(failed.getCause());
+        }
+    }
+
+    String address(long id) {
+        return addresses.computeIfAbsent(id, _ -> "127.0.0.1:" + freePort());
+    }
+
+    Path directory(long id) {
+        return root.resolve("member-" + id);
+    }
+
+    /** A builder with a new state machine, and neither founding members nor seeds. */
+    RaftNodeBuilder<Long> builder(long id) {
+        return builder(id, new Counter());
+    }
+
+    RaftNodeBuilder<Long> builder(long id, Counter counter) {
+        counters.put(id, counter);
+        return RaftNode.builder(counter)
+                .cluster("test")
+                .directory(directory(id))
+                .self(id)
+                .electionTimeout(Duration.ofMillis(400))
+                .requestTimeout(Duration.ofSeconds(30));
+    }
+
+    /** A builder for one of the founding members 1 to {@code size}. */
+    RaftNodeBuilder<Long> founder(long id, int size) {
+        return withFounders(builder(id), size);
+    }
+
+    RaftNodeBuilder<Long> withFounders(RaftNodeBuilder<Long> builder, int size) {
+        for (long member = 1; member <= size; member++) {
+            builder.member(member, address(member));
+        }
+        return builder;
+    }
+
+    RaftNodeBuilder<Long> joiner(long id, long seed) {
+        return builder(id).join(address(seed)).listen(address(id));
+    }
+
+    RaftNode<Long> start(RaftNodeBuilder<Long> builder) throws IOException {
+        RaftNode<Long> node = builder.start();
+        running.put(node.id(), node);
+        return node;
+    }
+
+    void startFounders(int size) throws IOException {
+        for (long id = 1; id <= size; id++) {
+            start(founder(id, size));
+        }
+    }
+
+    RaftNode<Long> node(long id) {
+        return Objects.requireNonNull(running.get(id));
+    }
+
+    Counter counter(long id) {
+        return Objects.requireNonNull(counters.get(id));
+    }
+
+    /** Adds {@code amount} through a member, and returns the new sum. */
+    long add(long id, long amount) {
+        AtomicReference<RaftOutcome<Long>> outcome = new AtomicReference<>();
+        await(
+                "member " + id + " takes a proposal",
+                () -> {
+                    outcome.set(node(id).propose(Counter.add(amount)).join());
+                    return !(outcome.get() instanceof RaftOutcome.Rejected);
+                });
+        return Objects.requireNonNull(outcome.get()).orElseThrow();
+    }
+
+    void stop(long id) {
+        Objects.requireNonNull(running.remove(id)).close();
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(RaftNode::close);
+    }
+}
