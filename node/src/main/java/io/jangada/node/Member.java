@@ -2,10 +2,13 @@ package io.jangada.node;
 
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.Fragment;
+import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.driver.FollowerTracker;
 import io.jangada.node.internal.driver.SlowDiskDetector;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -39,9 +42,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One Raft member without threads: a set of passive {@link Part}s that do nothing until their
@@ -71,6 +77,12 @@ public final class Member<R> {
     /** A larger command is split if the cluster version allows it, even if it fits an entry. */
     private static final int UNSPLIT_BYTES_MAX = 4 << 20;
 
+    /** At the default rate limit, this is enough to write and verify about 18 GiB. */
+    private static final Duration SAVE_SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
+
+    /** A longer timeout is shortened to this, so that its deadline cannot overflow. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
     private final Config config;
     private final Clock clock;
     private final Wakes wakes;
@@ -79,6 +91,8 @@ public final class Member<R> {
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
     private final Applier<R> applier;
+    private final QueryRunner queries;
+    private final IndexWaiters indexWaiters;
     private final Driver<R> driver;
     private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
@@ -145,6 +159,8 @@ public final class Member<R> {
                         new SnapshotTrigger(config.snapshots()),
                         state,
                         wakes.apply());
+        this.queries = new QueryRunner(applier, config.readsMax());
+        this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         Snapshot snapshot = recoveredSnapshot(storage);
         Start start = recoveredState(storage, snapshot, chance);
         this.flightRecorder =
@@ -178,6 +194,7 @@ public final class Member<R> {
                                 proposals,
                                 reads,
                                 applier,
+                                List.of(queries.queue(), indexWaiters.queue()),
                                 snapshotWorker,
                                 snapshot,
                                 slowDisk,
@@ -353,6 +370,83 @@ public final class Member<R> {
         return read;
     }
 
+    /** See {@link Node#read(ReadMode, Supplier)}. */
+    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> read(
+            ReadMode mode, Supplier<T> query) {
+        Objects.requireNonNull(query, "query");
+        long deadline = clock.now() + config.requestTimeout();
+        // The apply thread completes the read, and then finds the query within the same turn.
+        return read(mode)
+                .thenCompose(outcome ->
+                        outcome instanceof ReadOutcome.Refused refused
+                                ? CompletableFuture.<QueryOutcome<T>>completedFuture(
+                                        new QueryOutcome.Refused<>(refused.why()))
+                                : queries.submit(query, deadline));
+    }
+
+    /** See {@link Node#query}. */
+    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> query(
+            Supplier<T> query) {
+        Objects.requireNonNull(query, "query");
+        return queries.submit(query, clock.now() + config.requestTimeout());
+    }
+
+    /** See {@link Node#awaitApplied(long)}. */
+    public CompletableFuture<ReadOutcome> awaitApplied(long index) {
+        return awaitApplied(index, Duration.ofNanos(config.requestTimeout()));
+    }
+
+    /** See {@link Node#awaitApplied(long, Duration)}. */
+    public CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout) {
+        if (index < 0) {
+            throw new IllegalArgumentException("index must not be negative, was " + index);
+        }
+        long deadline = deadlineAfter(timeout);
+        return isStopped()
+                ? CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.STOPPED))
+                : indexWaiters.await(index, deadline);
+    }
+
+    /** See {@link Node#saveSnapshot()}. */
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
+        return saveSnapshot(SAVE_SNAPSHOT_TIMEOUT);
+    }
+
+    /** See {@link Node#saveSnapshot(Duration)}. */
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
+        return driver.snapshotRequests().submit(applier.lastApplied(), deadlineAfter(timeout));
+    }
+
+    private long deadlineAfter(Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("timeout must be positive, was " + timeout);
+        }
+        return clock.now() + (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
+    }
+
+    /** See {@link Node#followers}. */
+    public List<FollowerStatus> followers() {
+        if (isStopped()) {
+            return List.of();
+        }
+        FollowerTracker.View view = driver.followers().view();
+        return view.peers().stream()
+                .map(peer ->
+                        new FollowerStatus(
+                                peer, view.lastLogIndex(), view.members().isVoter(peer.peer())))
+                .toList();
+    }
+
+    /** See {@link Node#addListener}. */
+    public void addListener(NodeListener listener) {
+        driver.listeners().add(listener);
+    }
+
+    /** See {@link Node#removeListener}. */
+    public void removeListener(NodeListener listener) {
+        driver.listeners().remove(listener);
+    }
+
     /** See {@link Node#hasCaughtUp}. */
     public boolean hasCaughtUp() {
         return startupGate.isOpen() && !driver.isRefused();
@@ -458,7 +552,13 @@ public final class Member<R> {
 
     /** Returns the part that applies committed entries. It makes all calls to the state machine. */
     public Part applier() {
-        return applier;
+        return this::applyAndQuery;
+    }
+
+    private boolean applyAndQuery() {
+        boolean applied = applier.turn();
+        indexWaiters.completeApplied();
+        return queries.runQueued() || applied;
     }
 
     /**

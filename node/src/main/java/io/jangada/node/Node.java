@@ -32,6 +32,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -41,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A running Raft member, and the entry point of the library. It replicates commands to a {@link
@@ -387,6 +389,97 @@ public final class Node<R> implements AutoCloseable {
      */
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
         return member.read(mode);
+    }
+
+    /**
+     * Runs {@code query} on a state that includes every command that was acknowledged on any member
+     * before this call. It is {@link #read(ReadMode)} followed by {@link #query}, with one {@link
+     * Config#requestTimeout()} for both and no thread hand-off between them.
+     */
+    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> read(
+            ReadMode mode, Supplier<T> query) {
+        return member.read(mode, query);
+    }
+
+    /**
+     * Runs {@code query} on this member's current state, which may be stale, and empty after a
+     * start. The apply thread runs it between two commands, after {@link StateMachine#applied} and
+     * never during a restore, so the state machine needs no locks.
+     *
+     * <p>The query must not change the state, and must not return a part of it that later commands
+     * modify. No command is applied while it runs, so it must not wait for this member. If it
+     * throws, the future completes with {@link QueryOutcome.Threw} and the member continues.
+     *
+     * <p>At most {@link Config#readsMax()} queries may be pending, each for {@link
+     * Config#requestTimeout()}.
+     */
+    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> query(
+            Supplier<T> query) {
+        return member.query(query);
+    }
+
+    /** Like {@link #awaitApplied(long, Duration)}, for at most {@link Config#requestTimeout()}. */
+    public CompletableFuture<ReadOutcome> awaitApplied(long index) {
+        return member.awaitApplied(index);
+    }
+
+    /**
+     * Completes with {@link ReadOutcome.Ready} once this member has applied all entries up to
+     * {@code index}. With the index of an {@link Outcome.Applied}, a client reads its own write on
+     * another member, without a message to the leader. Such a read may lack later writes, so it is
+     * not linearizable. At most {@link Config#readsMax()} calls may be pending.
+     *
+     * @param timeout the time after which the call fails with {@link Reason#TIMED_OUT}; more than a
+     *     year counts as a year
+     * @throws IllegalArgumentException if the index is negative or the timeout is not positive
+     */
+    public CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout) {
+        return member.awaitApplied(index, timeout);
+    }
+
+    /** Like {@link #saveSnapshot(Duration)}, with a timeout of ten minutes. */
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
+        return member.saveSnapshot();
+    }
+
+    /**
+     * Writes a snapshot to this member's data directory now, and compacts the log as far as the
+     * {@link SnapshotPolicy} allows. The future completes when a durable snapshot contains
+     * everything that this member had applied before the call.
+     *
+     * <p>If a snapshot is being written or downloaded, the call waits for it, and writes another
+     * only if that one is too old. Concurrent calls share a snapshot.
+     *
+     * @param timeout the time after which the call fails with {@link Reason#TIMED_OUT}. The file is
+     *     written and then verified, each at {@link SnapshotPolicy#bytesPerSecond()}
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
+        return member.saveSnapshot(timeout);
+    }
+
+    /**
+     * Returns the replication progress of all other members, ordered by id, or an empty list unless
+     * this member leads. The figures are up to one {@link Config#tick()} old.
+     */
+    public List<FollowerStatus> followers() {
+        return member.followers();
+    }
+
+    /**
+     * Adds a listener for changes of leadership and membership, unless it is already added. It
+     * first receives the current state: the committed configuration, if this member knows one, and
+     * then the leadership.
+     *
+     * @throws IllegalStateException if the member already has 64 listeners
+     */
+    public void addListener(NodeListener listener) {
+        member.addListener(listener);
+    }
+
+    /** Removes a listener. A call that the Raft thread has already begun may still arrive. */
+    public void removeListener(NodeListener listener) {
+        member.removeListener(listener);
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.jangada.node;
 
-/** The result of {@link Node#read}. */
+/** The result of {@link Node#read} or {@link Node#awaitApplied}. */
 public sealed interface ReadOutcome {
     /**
-     * A read of this member's state machine is linearizable from now on. All entries up to {@code
-     * index} are applied.
+     * All entries up to {@code index} are applied. After {@link Node#read}, a read of this member's
+     * state machine is linearizable from now on.
      */
     record Ready(long index) implements ReadOutcome {}
 

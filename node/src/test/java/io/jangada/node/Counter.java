@@ -74,8 +74,17 @@ public final class Counter implements StateMachine<Long> {
     /** The number of snapshots that are not closed yet. */
     int openSnapshots;
 
+    /** The number of snapshots that were taken. */
+    int snapshots;
+
+    boolean supportsSnapshots = true;
+
     @Override
-    public Image snapshot() {
+    public @Nullable Image snapshot() {
+        if (!supportsSnapshots) {
+            return null;
+        }
+        snapshots++;
         Image whole = Image.of(Bytes.utf8(Long.toString(sum)));
         openSnapshots++;
         return new Image() {

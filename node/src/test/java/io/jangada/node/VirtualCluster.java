@@ -501,6 +501,12 @@ public final class VirtualCluster {
         }
     }
 
+    /** Runs until {@code future} is complete, and returns its value. */
+    public <T> T await(CompletableFuture<T> future) {
+        until(future::isDone);
+        return future.join();
+    }
+
     /** Describes every member, for the message of a failed test. */
     @Override
     public String toString() {

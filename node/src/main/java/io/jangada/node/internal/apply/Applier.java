@@ -204,6 +204,14 @@ public final class Applier<R> implements Part {
         return lastApplied;
     }
 
+    /**
+     * Whether the state machine holds the published state of {@link #lastApplied}. Apply thread
+     * only, between two turns.
+     */
+    boolean isStateReadable() {
+        return restorer == null && !failed && !stopped;
+    }
+
     /** The value of {@link StateMachine#linger} after the last batch. */
     public long lingerNanos() {
         return lingerNanos;

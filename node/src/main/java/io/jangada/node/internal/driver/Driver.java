@@ -17,6 +17,7 @@ import io.jangada.node.internal.apply.NodeCommand;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
+import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
@@ -84,6 +85,9 @@ public final class Driver<R> implements Part {
     private final VersionTracker versions;
     private final ClusterVersionRaiser versionRaiser;
     private final SessionExpirer sessionExpirer;
+    private final ListenerNotifier listeners;
+    private final FollowerTracker followers = new FollowerTracker();
+    private final List<DeadlineQueue<?>> applyRequests;
 
     /** The last log index when the leader changed. A leader's own entries start there. */
     private long termStartIndex;
@@ -117,6 +121,8 @@ public final class Driver<R> implements Part {
                         inbox,
                         config,
                         dependencies.snapshot().lastIncludedIndex());
+        this.applyRequests = dependencies.applyRequests();
+        this.listeners = new ListenerNotifier(config.self(), this::requestTurn);
         this.snapshots =
                 new SnapshotCoordinator<>(
                         config,
@@ -124,7 +130,8 @@ public final class Driver<R> implements Part {
                         dependencies.snapshotWorker(),
                         dependencies.applier(),
                         commitDispatcher,
-                        dependencies.snapshot());
+                        dependencies.snapshot(),
+                        this::requestTurn);
         snapshots.start(dependencies.snapshot(), raft.status().commitIndex());
         this.readDispatcher =
                 new ReadDispatcher(dependencies.reads(), dependencies.applier()::read, config);
@@ -190,6 +197,7 @@ public final class Driver<R> implements Part {
             PendingProposals<R> proposals,
             PendingReads reads,
             Applier<R> applier,
+            List<DeadlineQueue<?>> applyRequests,
             SnapshotWorker snapshotWorker,
             Snapshot snapshot,
             SlowDiskDetector slowDisk,
@@ -211,6 +219,10 @@ public final class Driver<R> implements Part {
             failStop(memory ? OUT_OF_MEMORY : "an invariant does not hold: " + broken, broken);
             return false;
         }
+    }
+
+    private void requestTurn() {
+        inbox.report(new DriverInbox.TurnRequested());
     }
 
     private void stopOnLostEntries(LostEntriesException lost) {
@@ -297,7 +309,7 @@ public final class Driver<R> implements Part {
                 versionRaiser.raiseIfAllowed(now, raft.members(), this::proposeNodeCommand);
             }
             sender.flush();
-            finishTurn(now);
+            finishTurn(now, ticked);
         }
         return worked;
     }
@@ -448,6 +460,7 @@ public final class Driver<R> implements Part {
                             this::stepChange);
             case DriverInbox.TransferRequested transfer ->
                     transfers.start(transfer, raft, this::transfer);
+            case DriverInbox.TurnRequested() -> {}
             case DriverInbox.FatalError(var what, var cause) -> failStop(what, cause);
         }
     }
@@ -640,17 +653,23 @@ public final class Driver<R> implements Part {
     private void expire(long now) {
         forwarder.expire(now);
         membershipChanges.expire(now);
+        applyRequests.forEach(queue -> queue.expire(now));
+        snapshots.requests().queue().expire(now);
         ReadOutcome failure = new ReadOutcome.Refused(Reason.TIMED_OUT);
         applier.removeExpiredReads(now).forEach(batch -> reads.complete(batch, failure));
     }
 
-    private void finishTurn(long now) {
+    private void finishTurn(long now, boolean ticked) {
         Status next = raft.status();
         commitDispatcher.dispatch(next.durableIndex());
         membership.update(raft, next.commitIndex(), now);
         readmission.update(next);
+        followers.update(raft, next, ticked);
         status = next;
         versions.update(now, members, leader != null);
+        snapshots.serveRequests(now, next);
+        boolean catchingUp = isLeader() && next.lastApplied() < termStartIndex;
+        listeners.update(catchingUp ? null : leader, next.currentTerm(), membership.committed());
     }
 
     /**
@@ -682,6 +701,9 @@ public final class Driver<R> implements Part {
         membershipChanges.failAll();
         snapshots.discardDeferred();
         DriverInbox.failRequests(inbox.drain());
+        applyRequests.forEach(DeadlineQueue::stop);
+        snapshots.requests().queue().stop();
+        listeners.stop();
     }
 
     /** Fails all pending reads, at whichever stage they are. */
@@ -694,6 +716,18 @@ public final class Driver<R> implements Part {
 
     public VersionTracker versions() {
         return versions;
+    }
+
+    public ListenerNotifier listeners() {
+        return listeners;
+    }
+
+    public FollowerTracker followers() {
+        return followers;
+    }
+
+    public SnapshotRequests snapshotRequests() {
+        return snapshots.requests();
     }
 
     public Status status() {

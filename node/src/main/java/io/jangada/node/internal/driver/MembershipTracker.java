@@ -138,6 +138,11 @@ final class MembershipTracker {
         wasMember |= member;
     }
 
+    /** The latest configuration that is known to be committed. */
+    Members committed() {
+        return committed;
+    }
+
     /** Called when a peer reports that this member was removed. */
     void onRemovalReported(ServerId by) {
         reportRemoval("this member was removed from the cluster, as reported by member " + by);

@@ -2,6 +2,8 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.Config;
 import io.jangada.node.Image;
+import io.jangada.node.Reason;
+import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
@@ -43,6 +45,12 @@ final class SnapshotCoordinator<R> {
     private final CommitDispatcher<R> commitDispatcher;
     private final LogRetention retention;
     private final DiskSpacePolicy diskSpace;
+    private final SnapshotRequests requests;
+
+    /** The snapshots that were passed to the worker, and those of them that became durable. */
+    private long submittedWrites;
+
+    private volatile long completedWrites;
 
     private @Nullable DeferredSnapshot deferred;
 
@@ -67,14 +75,43 @@ final class SnapshotCoordinator<R> {
             SnapshotWorker worker,
             Applier<R> applier,
             CommitDispatcher<R> commitDispatcher,
-            Snapshot snapshot) {
+            Snapshot snapshot,
+            Runnable requestTurn) {
         this.config = config;
+        this.requests = new SnapshotRequests(worker, requestTurn);
         this.journal = journal;
         this.worker = worker;
         this.applier = applier;
         this.commitDispatcher = commitDispatcher;
         this.retention = new LogRetention(config.snapshots(), snapshot.lastIncludedIndex());
         this.diskSpace = new DiskSpacePolicy(config.snapshots(), journal, retention);
+    }
+
+    SnapshotRequests requests() {
+        return requests;
+    }
+
+    /** The number of snapshots that this member has written since it started. Any thread. */
+    long completedWrites() {
+        return completedWrites;
+    }
+
+    /** Called after each turn. Completes the embedder's requests, or takes a snapshot for them. */
+    void serveRequests(long now, Status status) {
+        if (requests.queue().size() == 0) {
+            return;
+        }
+        if (status.snapshotIndex() > status.commitIndex()) { // The snapshot was lost.
+            requests.completeAll(new SaveSnapshotOutcome.Refused(Reason.BEHIND));
+            return;
+        }
+        // Read before the review, which then sees why a write that has ended was discarded.
+        boolean writing =
+                deferred != null || submittedWrites > completedWrites + worker.discardedWrites();
+        requests.review(replacingCorrupt ? -1 : status.snapshotIndex());
+        if (!writing && requests.claimCapture(now)) {
+            applier.requestSnapshot();
+        }
     }
 
     void onApplied(long index, long payloadBytes) {
@@ -150,7 +187,9 @@ final class SnapshotCoordinator<R> {
      */
     void onCaptured(DriverInbox.SnapshotCaptured event, Raft raft, long now) {
         Image image = event.image();
+        requests.onCaptured();
         if (image == null) {
+            requests.completeAll(new SaveSnapshotOutcome.Unsupported());
             return;
         }
         if (isObsolete(event.index(), raft)) {
@@ -182,9 +221,11 @@ final class SnapshotCoordinator<R> {
         if (members.voters().isEmpty()) {
             // This member is joining and has not reached its first configuration entry yet.
             next.image.close();
+            requests.completeAll(new SaveSnapshotOutcome.Refused(Reason.BEHIND));
             return;
         }
         Snapshot snapshot = new Snapshot(next.index, raft.term(next.index), members);
+        submittedWrites++;
         worker.write(snapshot, Codec.encode(snapshot.members()), next.image);
     }
 
@@ -204,6 +245,7 @@ final class SnapshotCoordinator<R> {
     /** Called when this member's own snapshot at {@code index} is durable; compacts the log. */
     void onWritten(long index, Raft raft, Consumer<Input> step) {
         replacingCorrupt = false;
+        completedWrites = completedWrites() + 1;
         step.accept(new Input.SnapshotTaken(index));
         compact(retention.compactionIndex(index), raft, step);
     }

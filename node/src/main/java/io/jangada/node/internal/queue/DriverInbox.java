@@ -97,6 +97,9 @@ public final class DriverInbox implements Transport.Receiver {
     public record TransferRequested(@Nullable ServerId to, CompletableFuture<TransferOutcome> done)
             implements Event {}
 
+    /** A caller has queued a listener or a snapshot request, which the end of a turn serves. */
+    public record TurnRequested() implements Event {}
+
     /**
      * An I/O operation or the state machine failed, or an invariant is broken. The member must
      * stop.

@@ -105,6 +105,11 @@ public final class SnapshotWorker implements Part {
     private volatile boolean busy;
     private volatile long newestBytes;
 
+    /** The writes that ended without a snapshot, and those of them that ran out of space. */
+    private volatile long discardedWrites;
+
+    private volatile long diskFullWrites;
+
     /** Written by the driver. */
     private volatile boolean spaceLow;
 
@@ -193,6 +198,16 @@ public final class SnapshotWorker implements Part {
         return busy;
     }
 
+    /** The number of calls of {@link #write} that ended without a snapshot. */
+    public long discardedWrites() {
+        return discardedWrites;
+    }
+
+    /** The number of calls of {@link #write} that ran out of space. */
+    public long diskFullWrites() {
+        return diskFullWrites;
+    }
+
     /** The size of the newest snapshot; 0 without one. */
     public long newestBytes() {
         return newestBytes;
@@ -234,7 +249,15 @@ public final class SnapshotWorker implements Part {
         if (activeWrite != null && !activeWrite.fullyRead) {
             activeWrite.image.close();
         }
+        if (activeWrite != null) {
+            countDiscardedWrite(false);
+        }
         activeWrite = null;
+    }
+
+    private void countDiscardedWrite(boolean noSpace) {
+        diskFullWrites = diskFullWrites() + (noSpace ? 1 : 0);
+        discardedWrites = discardedWrites() + 1;
     }
 
     private synchronized @Nullable Task pollTask() {
@@ -297,6 +320,7 @@ public final class SnapshotWorker implements Part {
         }
         if (activeWrite != null || download != null || !isNew) {
             write.image.close();
+            countDiscardedWrite(false);
             return;
         }
         Snapshot snapshot = write.snapshot;
@@ -307,6 +331,7 @@ public final class SnapshotWorker implements Part {
             activeWrite = new ActiveWrite(snapshot, write.image);
         } else {
             write.image.close();
+            countDiscardedWrite(begun == Outcome.NO_SPACE);
         }
     }
 
@@ -317,14 +342,18 @@ public final class SnapshotWorker implements Part {
         if (write.fullyRead) {
             // The verification pass is rate-limited like the write.
             writeLimiter.consume(files.chunkBytes());
-            switch (files.turn()) {
+            Outcome verified = files.turn();
+            switch (verified) {
                 case MORE -> {}
                 case DONE -> {
                     activeWrite = null;
                     inbox.report(
                             new DriverInbox.SnapshotWritten(write.snapshot.lastIncludedIndex()));
                 }
-                case NO_SPACE, BAD, FAILED -> activeWrite = null;
+                case NO_SPACE, BAD, FAILED -> {
+                    activeWrite = null;
+                    countDiscardedWrite(verified == Outcome.NO_SPACE);
+                }
             }
             return true;
         }
@@ -339,6 +368,7 @@ public final class SnapshotWorker implements Part {
         }
         if (outcome != Outcome.DONE && outcome != Outcome.MORE) {
             activeWrite = null;
+            countDiscardedWrite(outcome == Outcome.NO_SPACE);
         }
         return true;
     }
