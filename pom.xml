@@ -13,9 +13,15 @@
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+      <distribution>repo</distribution>
     </license>
   </licenses>
+  <developers>
+    <developer><name>Jangada maintainers</name></developer>
+  </developers>
 
+  <!-- The libraries. The profile "programs" adds the other modules. -->
   <modules>
     <module>raft</module>
     <module>kv</module>
@@ -26,13 +32,8 @@
     <module>transport</module>
     <module>embedded</module>
     <module>micrometer</module>
-    <module>examples</module>
     <module>client</module>
-    <module>server</module>
-    <module>bench</module>
     <module>sim</module>
-    <module>mutants</module>
-    <module>rules</module>
   </modules>
 
   <properties>
@@ -53,6 +54,7 @@
     <jackson.version>2.21.10</jackson.version>
     <grpc.version>1.86.0</grpc.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <jdk.range>[25,26)</jdk.range>
     <jjwt.version>0.13.0</jjwt.version>
     <jraft.version>1.3.15</jraft.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -85,6 +87,7 @@
     <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- The timeout of all tests of one module, excluding end-to-end tests. -->
     <test.seconds.max>1800</test.seconds.max>
+    <undocumented.packages>*.internal,*.internal.*,*.cli,*.cli.*</undocumented.packages>
     <!-- No "exports": it would make every user of a module require JSpecify's annotations. -->
     <xlint>-Xlint:all,-processing,-classfile,-exports,-missing-explicit-ctor</xlint>
     <errorprone>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone>
@@ -282,7 +285,7 @@
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
         <configuration>
-          <version>[25,26)</version>
+          <version>${jdk.range}</version>
         </configuration>
         <executions>
           <execution>
@@ -330,6 +333,83 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>programs</id>
+      <activation><property><name>!libraries</name></property></activation>
+      <modules>
+        <module>examples</module>
+        <module>server</module>
+        <module>bench</module>
+        <module>mutants</module>
+        <module>rules</module>
+      </modules>
+    </profile>
+    <!-- `mvn install -Dlibraries` builds what applications depend on, with sources, Javadoc and the licence. It needs only JDK 21. -->
+    <profile>
+      <id>libraries</id>
+      <activation><property><name>libraries</name></property></activation>
+      <modules>
+        <module>bom</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <mdep.skip>true</mdep.skip>
+        <jdk.range>[21,)</jdk.range>
+      </properties>
+      <build>
+        <!-- Apart from the build that ./jangada runs. -->
+        <directory>${project.basedir}/target/libraries</directory>
+        <resources>
+          <resource><directory>src/main/resources</directory></resource>
+          <resource>
+            <directory>${project.basedir}/..</directory>
+            <includes><include>LICENSE</include></includes>
+            <targetPath>META-INF</targetPath>
+          </resource>
+        </resources>
+        <plugins>
+          <!-- Lint and Error Prone belong to ./check, and their findings differ between JDKs. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <showWarnings>false</showWarnings>
+              <compilerArgs combine.self="override"><arg>-J-XX:TieredStopAtLevel=1</arg></compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <excludePackageNames>${undocumented.packages}</excludePackageNames>
+              <doclint>all,-missing</doclint>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <quiet>true</quiet>
+              <use>false</use>
+              <bottom>Jangada ${project.version}, Apache License 2.0</bottom>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution><goals><goal>jar</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- `./check` fetches the formatter with this: mvn -N -Pformatter dependency:copy-dependencies. -->
     <profile>
       <id>formatter</id>

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * violation.
  */
 final class ArchitectureTest {
-    private static final Set<String> TEST_ONLY_MODULES = Set.of("mutants", "rules");
+    private static final Set<String> MODULES_WITHOUT_CODE = Set.of("bom", "mutants", "rules");
 
     /** The only class of {@code node} that starts threads. */
     private static final Set<String> THREADS =
@@ -280,7 +280,7 @@ final class ArchitectureTest {
                         .matcher(Files.readString(ProjectModule.root().resolve("pom.xml")))
                         .results()
                         .map(result -> result.group(1))
-                        .filter(name -> !TEST_ONLY_MODULES.contains(name))
+                        .filter(name -> !MODULES_WITHOUT_CODE.contains(name))
                         .toList();
         assertThat(reactor)
                 .containsExactlyInAnyOrderElementsOf(

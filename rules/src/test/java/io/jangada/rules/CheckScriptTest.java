@@ -54,6 +54,7 @@ final class CheckScriptTest {
                 "raft/src/test/java/RaftLogTest.java",
                 "class RaftLogTest {\n    @Test\n    void a() {}\n}\n");
         sandbox.write("target/formatter-2.0.0/complete", "");
+        ScriptSandbox.script(sandbox.write("dist/test/run", ""), "");
         git("init", "-q");
         git("add", ".");
         for (String tool :
@@ -185,6 +186,34 @@ final class CheckScriptTest {
     void failsOnFailedTestEvenIfMavenSucceeds() throws Exception {
         fakeMavenReports("surefire", "tests=\"9\" errors=\"1\" skipped=\"0\" failures=\"2\"");
         assertFails(sandbox.run("check"), "FAILED: tests", "6 passed, 3 failed, 0 skipped");
+    }
+
+    @Test
+    void namesFailedTestsAtTheEnd() throws Exception {
+        Path report =
+                sandbox.write(
+                        "target/report.xml",
+                        """
+                        <testsuite name="a.LogTest" tests="2" errors="0" skipped="0" failures="1">
+                          <testcase name="appends" classname="a.LogTest" time="0.1"/>
+                          <testcase name="truncates" classname="a.LogTest" time="0.1">
+                            <failure message="expected 3" type="AssertionError"><![CDATA[expected 3
+                            at org.Assert.fail(Assert.java:1)
+                            at a.LogTest.truncates(LogTest.java:42)
+                        """);
+        sandbox.command(
+                "mvn",
+                "sleep 0.05; d=raft/target/surefire-reports; mkdir -p $d; cp '%s' $d/TEST-a.xml"
+                        .formatted(report));
+        assertThat(sandbox.run("check", "--only", "slow").out())
+                .endsWith(
+                        """
+                        == failed tests:
+                        a.LogTest.truncates: AssertionError expected 3
+                            at a.LogTest.truncates(LogTest.java:42)
+                        FAILED: tests
+                        1 passed, 1 failed, 0 skipped
+                        """);
     }
 
     @Test
