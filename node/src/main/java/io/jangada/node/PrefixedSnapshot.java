@@ -18,22 +18,21 @@ final class PrefixedSnapshot {
 
     /** Produces the header's length (4 bytes, big-endian), the header, and then the body. */
     static final class PrefixingImage implements Image {
-        private @Nullable Bytes header;
+        private final Image header;
         private final Image body;
 
         PrefixingImage(Bytes header, Image body) {
             ByteBuffer bytes =
                     ByteBuffer.allocate(LENGTH_BYTES + header.size()).putInt(header.size());
             header.writeTo(bytes);
-            this.header = Bytes.owned(bytes.array());
+            this.header = Image.of(Bytes.owned(bytes.array()));
             this.body = body;
         }
 
         @Override
         public @Nullable Bytes next() {
-            Bytes first = header;
-            header = null;
-            return first != null ? first : body.next();
+            Bytes chunk = header.next();
+            return chunk != null ? chunk : body.next();
         }
 
         @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +35,16 @@ class PrefixedSnapshotTest {
             loader.take(bytes.slice(at, Math.min(bytes.size(), at + chunkBytes)));
         }
         loader.end();
+    }
+
+    @Test
+    void cutsALargeHeaderIntoChunks() {
+        Image image = Image.withHeader(Bytes.owned(new byte[2 << 20]), Image.of(Bytes.utf8("a")));
+        List<Integer> sizes = new ArrayList<>();
+        for (Bytes chunk = image.next(); chunk != null; chunk = image.next()) {
+            sizes.add(chunk.size());
+        }
+        assertThat(sizes).containsExactly(1 << 20, 1 << 20, 4, 1);
     }
 
     @ParameterizedTest
