@@ -10,10 +10,12 @@ import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
+import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -242,12 +244,41 @@ final class SessionTest {
         RequestId id = new RequestId(open(MINUTE), 1, 1);
         Bytes command = Bytes.utf8("0".repeat(bytes - 1) + 5);
         var first = await(cluster.follower().member.propose(id, command));
+        assertThat(cluster.forwards).as("fragments, none sent twice").isEqualTo(9);
         assertThat(await(cluster.leader().member.propose(id, command))).isEqualTo(repeated(first));
         assertThat(await(cluster.leader().member.propose(id, Bytes.owned(new byte[bytes + 1]))))
                 .isEqualTo(new SessionOutcome.Failed<>(Reason.TOO_LARGE));
         assertEverywhere(5, 1);
         cluster.restart(cluster.follower());
         assertEverywhere(5, 1);
+    }
+
+    @Test
+    void storageReaderSkipsTheTableAndTheSessionHeaders() throws IOException {
+        cluster = new VirtualCluster(1, 3, FREQUENT_SNAPSHOTS);
+        cluster.commandBytesMax = 1 << 20;
+        startAt(2);
+        VirtualMember leader = cluster.leader();
+        add(leader, open(MINUTE), 1, 5);
+        while (leader.member.status().lastApplied() % 8 != 0) {
+            await(leader.add(0));
+        }
+        cluster.run(300 * MILLISECOND);
+        SessionId session = open(MINUTE);
+        add(leader, session, 1, 7);
+        Bytes twoFragments = Bytes.utf8("0".repeat(200_000));
+        await(leader.member.propose(new RequestId(session, 2, 1), twoFragments));
+        cluster.run(50 * MILLISECOND);
+        leader.member.close();
+
+        var reader = new StorageReader(leader.disk, Inspection.of(leader.disk, null, false));
+        Counter restored = new Counter();
+        assertThat(reader.loadNewestSnapshot(restored, _ -> {})).isTrue();
+        assertThat(restored.sum).isEqualTo(5);
+        assertThatThrownBy(() -> reader.readCommand(session.index()))
+                .hasMessageContaining("opens or closes a session");
+        assertThat(reader.readCommand(session.index() + 1)).isEqualTo(Bytes.utf8("7"));
+        assertThat(reader.readCommand(session.index() + 3)).isEqualTo(twoFragments);
     }
 
     @Test

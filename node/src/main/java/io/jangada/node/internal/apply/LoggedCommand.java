@@ -1,6 +1,7 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Loader;
+import io.jangada.node.internal.session.SessionCommand;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Payload;
@@ -44,15 +45,30 @@ public final class LoggedCommand {
                     "entry " + index + " is not a command of the state machine, or is corrupt");
         }
         Payload payload = copies.getFirst();
-        if (!Fragment.isMarked(ProposalId.of(payload))) {
-            return ProposalId.command(payload);
+        ProposalId id = ProposalId.of(payload);
+        if (!Fragment.isMarked(id)) {
+            return withoutSessionHeader(index, id, ProposalId.command(payload));
         }
         Fragment last = Fragment.decode(payload);
         if (last == null || last.end() < last.commandBytes()) {
             throw new IOException(
                     "entry " + index + " is part of a large command that is applied later");
         }
-        return join(disk, inspection, last);
+        return withoutSessionHeader(index, last.id(), join(disk, inspection, last));
+    }
+
+    private static Bytes withoutSessionHeader(long index, ProposalId id, Bytes command)
+            throws IOException {
+        if (!id.session()) {
+            return command;
+        }
+        if (SessionCommand.decode(command) instanceof SessionCommand.Request request) {
+            return request.command();
+        }
+        throw new IOException(
+                "entry "
+                        + index
+                        + " opens or closes a session, and is not a command of the state machine");
     }
 
     /** All fragments with one id are parts of one command, so their order does not matter. */
@@ -67,7 +83,12 @@ public final class LoggedCommand {
                     }
                 };
         inspection.readCommandEntries(
-                disk, (payload, index) -> collect.accept(Fragment.decode(payload)));
+                disk,
+                (payload, index) -> {
+                    if (!NodeCommand.isNodeCommand(payload)) {
+                        collect.accept(Fragment.decode(payload));
+                    }
+                });
         if (found.cardinality() < last.commandBytes()) {
             fragmentsInSnapshot(disk, inspection).forEach(collect);
         }
