@@ -13,6 +13,7 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Applies {@link SessionCommand}s: passes the first attempt of a request to the state machine, and
@@ -24,8 +25,8 @@ public final class SessionApplier<R> {
     private final SessionTable table;
     private final @Nullable GuardedCodec<R> codec;
     private volatile SessionObserver observer = (index, request) -> {};
-    private volatile long retriesAnswered;
-    private volatile long responsesUnavailable;
+    private final AtomicLong retriesAnswered = new AtomicLong();
+    private final AtomicLong responsesUnavailable = new AtomicLong();
 
     public SessionApplier(StateMachine<R> machine, SessionTable table) {
         this.machine = machine;
@@ -108,9 +109,9 @@ public final class SessionApplier<R> {
     private SessionReply<R> answerRetry(AppliedRequest first, GuardedCodec<R> results) {
         SessionOutcome<R> outcome = results.decode(first);
         if (outcome instanceof SessionOutcome.Applied) {
-            retriesAnswered = stats().retriesAnswered() + 1;
+            retriesAnswered.incrementAndGet();
         } else {
-            responsesUnavailable = stats().responsesUnavailable() + 1;
+            responsesUnavailable.incrementAndGet();
         }
         return new SessionReply.Answered<>(outcome);
     }
@@ -155,12 +156,12 @@ public final class SessionApplier<R> {
 
         @Override
         public long retriesAnswered() {
-            return retriesAnswered;
+            return retriesAnswered.get();
         }
 
         @Override
         public long responsesUnavailable() {
-            return responsesUnavailable;
+            return responsesUnavailable.get();
         }
 
         @Override

@@ -13,6 +13,8 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.session.SessionCommand;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -22,6 +24,7 @@ import io.jangada.raft.Snapshot;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +37,7 @@ class ApplierTest {
     /** Takes a snapshot after every third entry. */
     private static final SnapshotPolicy POLICY = new SnapshotPolicy(1 << 20, 3, 1000, 0, 0, 1, 1);
 
-    private final Counter counter = new Counter();
+    private final Counter counter = counterWithCodec();
     private final PendingProposals<Long> proposals = new PendingProposals<>(16, 1000);
     private final PendingReads reads = new PendingReads(16);
     private final DriverInbox inbox = new DriverInbox(16, 1000, 150, () -> {});
@@ -49,6 +52,30 @@ class ApplierTest {
                     new SnapshotTrigger(POLICY),
                     new NodeState(VersionSupport.DEFAULT),
                     () -> {});
+
+    private static Counter counterWithCodec() {
+        Counter counter = new Counter();
+        counter.codec = ResultCodec.ofLong();
+        return counter;
+    }
+
+    @Test
+    void dropsSessionCommandsThatAreMalformedOrPrecedeClusterVersionTwo() {
+        Bytes open = SessionCommand.Open.of(Duration.ofSeconds(1)).encode();
+        applier.apply(
+                1,
+                List.of(
+                        new ProposalId(SELF, BOOT, 1, true).wrap(open),
+                        NodeState.raiseCommand(2, Members.of(SELF)).toPayload(),
+                        new ProposalId(SELF, BOOT, 2, true).wrap(Bytes.utf8("7")),
+                        new ProposalId(SELF, BOOT, 3, true).wrap(open)));
+        applier.turn();
+
+        assertThat(applier.lastApplied()).isEqualTo(4);
+        assertThat(counter.sum).isZero();
+        assertThat(applier.sessions().stats().sessions()).isEqualTo(1);
+        assertThat(applier.snapshotBytes()).isEqualTo(applier.state().sessions().encode().size());
+    }
 
     @Test
     void readWaitsUntilItsIndexIsApplied() {
