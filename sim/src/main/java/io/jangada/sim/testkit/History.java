@@ -1,0 +1,125 @@
+package io.jangada.sim.testkit;
+
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * What the members of one simulated cluster must agree on: the committed commands, their results on
+ * a reference instance that never restarts, and the first snapshot of each index. It also keeps the
+ * first defect, because a member catches what its state machine throws.
+ */
+final class History {
+    /** Older snapshots are forgotten, to bound the memory for a large state. */
+    private static final int SNAPSHOTS_KEPT_MAX = 8;
+
+    final List<Command> commands = new ArrayList<>();
+    final Replay reference;
+    private final Subject subject;
+    private final TreeMap<Long, Bytes> snapshots = new TreeMap<>();
+    private @Nullable Defect defect;
+
+    /** The indexes around the last restore of the member that showed the defect. */
+    private List<Long> suspects = List.of();
+
+    History(Subject subject) {
+        this.subject = subject;
+        this.reference = new Replay(subject).then(replay -> replay.endBatch(index -> true));
+        this.defect = reference.failure;
+    }
+
+    @Nullable Defect defect() {
+        return defect;
+    }
+
+    List<Long> suspects() {
+        return suspects;
+    }
+
+    /** Runs a step of the simulation unless a defect is known, and keeps the first defect. */
+    <T extends @Nullable Object> T watch(List<Long> memberSuspects, Supplier<T> step) {
+        if (defect != null) {
+            throw defect;
+        }
+        try {
+            return step.get();
+        } catch (Defect found) {
+            defect = found;
+            suspects = memberSuspects;
+            throw found;
+        }
+    }
+
+    /**
+     * Records that a member applies {@code command} after {@code position} others. The reference
+     * applies it first.
+     */
+    void onCommand(int position, Command command) {
+        if (position == commands.size()) {
+            commands.add(command);
+            reference.then(replay ->
+                    replay.applyEach(List.of(command), index -> Replay.isCheckpoint(position + 1)));
+            if (reference.failure != null) {
+                throw reference.failure;
+            }
+        } else if (!commands.get(position).equals(command)) {
+            throw jangadaBug(
+                    "A member was given the command at %s, but another one that at %s."
+                            .formatted(command, commands.get(position)));
+        }
+    }
+
+    /** Checks a result that a member or a client has for the command at {@code index}. */
+    void onResult(long index, Value result) {
+        Value expected = reference.results.get(index);
+        if (expected == null) {
+            throw jangadaBug("A client got a result for index " + index + ", which has none.");
+        }
+        if (!expected.matches(result)) {
+            throw new Defect(
+                    Problem.RESULTS_DIFFER,
+                    subject.name(),
+                    Difference.ofResults(index, expected, result));
+        }
+    }
+
+    void onSnapshot(long index, Bytes snapshot) {
+        Bytes known = snapshots.putIfAbsent(index, snapshot);
+        if (known != null && !known.equals(snapshot)) {
+            throw new Defect(
+                    Problem.NOT_DETERMINISTIC,
+                    subject.name(),
+                    Difference.ofSnapshots(index, known, snapshot));
+        }
+        if (snapshots.size() > SNAPSHOTS_KEPT_MAX) {
+            snapshots.pollFirstEntry();
+        }
+    }
+
+    /** Checks a snapshot that a member is about to restore, and returns its number of commands. */
+    int onRestore(long index, Bytes snapshot) {
+        Bytes known = snapshots.get(index);
+        if (known != null && !known.equals(snapshot)) {
+            throw jangadaBug(
+                    "A member was given other bytes to restore than were written.\n"
+                            + Difference.ofSnapshots(index, known, snapshot));
+        }
+        int found =
+                Collections.binarySearch(
+                        commands,
+                        new Command(index, Bytes.EMPTY, 0),
+                        Comparator.comparingLong(Command::index));
+        return found >= 0 ? found + 1 : -found - 1;
+    }
+
+    Defect jangadaBug(String evidence) {
+        return new Defect(Problem.JANGADA, subject.name(), evidence);
+    }
+}

@@ -1,0 +1,212 @@
+package io.jangada.sim.testkit;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.node.StreamingStateMachine;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.util.function.Supplier;
+
+/**
+ * One instance of the state machine under test. Every call into the application goes through this
+ * class, which turns an exception into a {@link Defect} that names the method.
+ */
+final class Instance {
+    /** The size of the chunks in which a member restores a snapshot. */
+    static final int CHUNK_BYTES = 1 << 20;
+
+    private static final int SNAPSHOT_BYTES_MAX = 16 << 20;
+
+    final StateMachine<Object> machine;
+    private final Subject subject;
+    private int clusterVersion = ClusterVersion.INITIAL;
+
+    /** Where in the log this instance is, as a phrase for messages. */
+    private String place = "in the initial state";
+
+    Instance(Subject subject, StateMachine<Object> machine) {
+        this.subject = subject;
+        this.machine = machine;
+    }
+
+    /** Calls the application. {@code call} describes the call, as the start of a sentence. */
+    static <T extends @Nullable Object> T guard(
+            Problem problem, String culprit, Supplier<String> call, Supplier<T> code) {
+        try {
+            return code.get();
+        } catch (Defect | OutOfMemoryError passed) {
+            throw passed;
+        } catch (Throwable thrown) {
+            String evidence = call.get() + " threw " + Printable.line(thrown.toString());
+            throw new Defect(problem, culprit, evidence, thrown);
+        }
+    }
+
+    private <T extends @Nullable Object> T call(String method, Supplier<T> code) {
+        return guard(
+                Problem.MACHINE_THROWS,
+                subject.name() + "." + method,
+                () -> "The call " + place,
+                code);
+    }
+
+    private void run(String method, Runnable code) {
+        call(method, returningTrue(code));
+    }
+
+    private static Supplier<Boolean> returningTrue(Runnable code) {
+        return () -> {
+            code.run();
+            return true;
+        };
+    }
+
+    int clusterVersion() {
+        return clusterVersion;
+    }
+
+    void raiseClusterVersion(int version) {
+        if (version > clusterVersion) {
+            clusterVersion = version;
+            run("clusterVersionRaised", () -> machine.clusterVersionRaised(version));
+        }
+    }
+
+    Value apply(Command command) {
+        return new Value(
+                execute("apply", command, () -> machine.apply(command.index(), command.bytes())));
+    }
+
+    void applyWithoutResult(Command command) {
+        execute(
+                "applyWithoutResult",
+                command,
+                returningTrue(() -> machine.applyWithoutResult(command.index(), command.bytes())));
+    }
+
+    private <T> T execute(String method, Command command, Supplier<T> code) {
+        raiseClusterVersion(command.clusterVersion());
+        place = "after the command at index " + command.index();
+        return guard(
+                Problem.APPLY_THROWS,
+                subject.name() + "." + method,
+                () -> "Applying " + Printable.of(command.bytes()) + " at index " + command.index(),
+                code);
+    }
+
+    /** Ends a batch as a member does, and tests the invariants. */
+    void applied(long index) {
+        run("applied", () -> machine.applied(index));
+        call("linger", machine::linger);
+        call("snapshotBytes", machine::snapshotBytes);
+        subject.invariants.forEach(this::test);
+    }
+
+    private void test(Subject.Invariant invariant) {
+        String label = invariant.label();
+        Supplier<Boolean> holds =
+                () -> {
+                    try {
+                        return invariant.holds().test(machine);
+                    } catch (AssertionError failed) {
+                        String why = Printable.line(String.valueOf(failed.getMessage()).strip());
+                        throw new Defect(
+                                Problem.INVARIANT, label, "It fails " + place + ": " + why, failed);
+                    }
+                };
+        if (!guard(Problem.TEST_THROWS, label, () -> "Testing it " + place, holds)) {
+            throw new Defect(Problem.INVARIANT, label, "It is false " + place + ".");
+        }
+    }
+
+    boolean maintain() {
+        return call("maintain", machine::maintain);
+    }
+
+    Value view() {
+        return guard(
+                Problem.TEST_THROWS,
+                "function given to state()",
+                () -> "The call " + place,
+                () -> new Value(subject.view.apply(machine)));
+    }
+
+    /** Captures a snapshot, or returns null if the state machine has none. */
+    @Nullable Image capture() {
+        return this.<@Nullable Image>call(snapshotMethod(), machine::snapshot);
+    }
+
+    /** Reads a captured snapshot to its end, and closes it. */
+    Bytes read(Image image) {
+        return call(
+                snapshotMethod(),
+                () -> {
+                    ByteArrayOutputStream all = new ByteArrayOutputStream();
+                    try (image) {
+                        for (Bytes chunk = image.next(); chunk != null; chunk = image.next()) {
+                            checkChunk(chunk, all.size());
+                            all.writeBytes(chunk.toArray());
+                        }
+                    }
+                    return Bytes.owned(all.toByteArray());
+                });
+    }
+
+    private void checkChunk(Bytes chunk, long bytesBefore) {
+        if (chunk.isEmpty()) {
+            throw new Defect(
+                    Problem.BROKEN_CONTRACT,
+                    "A snapshot of " + subject.name(),
+                    "Image.next returned an empty chunk " + place + ". Return null at the end.");
+        }
+        if (bytesBefore + chunk.size() > SNAPSHOT_BYTES_MAX) {
+            throw new Defect(
+                    Problem.BAD_TEST,
+                    "snapshot of " + subject.name(),
+                    "It exceeds the simulation's limit of 16 MiB "
+                            + place
+                            + ". Check that Image.next returns null at the end, or generate a"
+                            + " smaller state.");
+        }
+    }
+
+    /** Closes a captured snapshot without reading it. */
+    void discard(Image image) {
+        run(snapshotMethod(), image::close);
+    }
+
+    @Nullable Bytes snapshot() {
+        Image image = capture();
+        return image == null ? null : read(image);
+    }
+
+    /** Restores the snapshot of {@code index}. The cluster version is raised afterwards. */
+    void restore(long index, Bytes snapshot, int chunkBytes) {
+        guard(
+                Problem.MACHINE_THROWS,
+                subject.name() + (isStreaming() ? ".readSnapshot" : ".restorer"),
+                () -> "Restoring the snapshot " + Printable.of(snapshot) + " of index " + index,
+                returningTrue(() -> {
+                    Loader loader = machine.restorer();
+                    for (int at = 0; at < snapshot.size(); at += chunkBytes) {
+                        loader.take(snapshot.slice(at, Math.min(snapshot.size(), at + chunkBytes)));
+                    }
+                    loader.end();
+                }));
+        clusterVersion = ClusterVersion.INITIAL;
+        place = "after restoring the snapshot of index " + index;
+    }
+
+    private String snapshotMethod() {
+        return isStreaming() ? "writeSnapshot" : "snapshot";
+    }
+
+    private boolean isStreaming() {
+        return machine instanceof StreamingStateMachine;
+    }
+}

@@ -1,0 +1,160 @@
+package io.jangada.sim.testkit;
+
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The state machine of one simulated member: the application's instance, checked against the {@link
+ * History}. It hides what the application may legally vary between runs (the values of {@code
+ * linger} and {@code maintain}), so that a seed replays, and {@code snapshotBytes}, so that
+ * snapshots stay frequent.
+ */
+final class MemberMachine implements StateMachine<Object> {
+    private final Instance instance;
+    private final History history;
+    private final Activity activity;
+
+    /** The number of commands that the state contains. */
+    private int position;
+
+    private long appliedIndex;
+
+    /** The applied index before and after the last restore. */
+    private List<Long> lastRestore = List.of();
+
+    /** The snapshot that was restored, from the end of the restore until {@link #applied}. */
+    private @Nullable Bytes restored;
+
+    MemberMachine(Instance instance, History history, Activity activity) {
+        this.instance = instance;
+        this.history = history;
+        this.activity = activity;
+    }
+
+    private void watch(Runnable step) {
+        history.watch(
+                lastRestore,
+                () -> {
+                    step.run();
+                    return true;
+                });
+    }
+
+    private Command next(long index, Bytes bytes) {
+        Command command = new Command(index, bytes, instance.clusterVersion());
+        history.onCommand(position++, command);
+        return command;
+    }
+
+    /** Returns a {@link Value}, because the application's result may be null or mutable. */
+    @Override
+    public Object apply(long index, Bytes command) {
+        return history.watch(
+                lastRestore,
+                () -> {
+                    Value result = instance.apply(next(index, command));
+                    history.onResult(index, result);
+                    return result;
+                });
+    }
+
+    @Override
+    public void applyWithoutResult(long index, Bytes command) {
+        watch(() -> instance.applyWithoutResult(next(index, command)));
+    }
+
+    @Override
+    public void clusterVersionRaised(int version) {
+        watch(() -> instance.raiseClusterVersion(version));
+    }
+
+    @Override
+    public boolean maintain() {
+        watch(instance::maintain);
+        return false;
+    }
+
+    @Override
+    public void applied(long index) {
+        appliedIndex = index;
+        watch(() -> {
+            instance.applied(index);
+            Bytes again = restored == null ? null : instance.snapshot();
+            restored = null;
+            if (again != null) {
+                history.onSnapshot(index, again);
+            }
+        });
+    }
+
+    @Override
+    public @Nullable Image snapshot() {
+        if (restored != null) {
+            // The simulator asks for one in the middle of a restore, which no real member does.
+            return Image.withHeader(header(), Image.of(restored));
+        }
+        Image image = history.<@Nullable Image>watch(lastRestore, instance::capture);
+        return image == null ? null : Image.withHeader(header(), new CheckedImage(image));
+    }
+
+    private Bytes header() {
+        return Bytes.owned(ByteBuffer.allocate(Long.BYTES).putLong(appliedIndex).array());
+    }
+
+    /** Reads the application's snapshot when the member first asks for it, and checks it. */
+    private final class CheckedImage implements Image {
+        private final long index = appliedIndex;
+        private final Image captured;
+        private @Nullable Image chunks;
+
+        CheckedImage(Image captured) {
+            this.captured = captured;
+        }
+
+        @Override
+        public @Nullable Bytes next() {
+            if (chunks == null) {
+                chunks = Image.of(history.watch(List.of(index), this::read));
+            }
+            return chunks.next();
+        }
+
+        private Bytes read() {
+            Bytes snapshot = instance.read(captured);
+            history.onSnapshot(index, snapshot);
+            activity.snapshots++;
+            return snapshot;
+        }
+
+        @Override
+        public void close() {
+            if (chunks == null) {
+                watch(() -> instance.discard(captured));
+            }
+        }
+    }
+
+    @Override
+    public Loader restorer() {
+        return Loader.withHeader(
+                header -> {
+                    lastRestore = List.of(appliedIndex, header.buffer().getLong());
+                    appliedIndex = lastRestore.getLast();
+                },
+                Loader.whole(snapshot -> watch(() -> restore(snapshot))));
+    }
+
+    private void restore(Bytes snapshot) {
+        position = history.onRestore(appliedIndex, snapshot);
+        instance.restore(appliedIndex, snapshot, Instance.CHUNK_BYTES);
+        restored = snapshot;
+        activity.restores++;
+    }
+}

@@ -1,0 +1,94 @@
+package io.jangada.sim.testkit;
+
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/** One instance outside the cluster, and what it showed while it applied commands, by log index. */
+final class Replay {
+    /** The index of the initial state. The first entry of a log is never a command. */
+    static final long START_INDEX = 1;
+
+    /** What an instance reveals of its state between two commands. */
+    record State(@Nullable Bytes snapshot, Value view, int clusterVersion) {}
+
+    final Instance instance;
+    final TreeMap<Long, Value> results = new TreeMap<>();
+    final TreeMap<Long, State> states = new TreeMap<>();
+
+    /** The index of the last command that was begun, or of the restored snapshot. */
+    long index = START_INDEX;
+
+    /** What ended the replay at {@link #index}, or null. */
+    @Nullable Defect failure;
+
+    Replay(Subject subject) {
+        this(subject.newInstance());
+    }
+
+    Replay(Instance instance) {
+        this.instance = instance;
+    }
+
+    /** Runs more steps, unless the replay has failed, and records a failure. Returns this. */
+    Replay then(Consumer<Replay> steps) {
+        if (failure == null) {
+            try {
+                steps.accept(this);
+            } catch (Defect defect) {
+                failure = defect;
+            }
+        }
+        return this;
+    }
+
+    void apply(Command command) {
+        index = command.index();
+        results.put(index, instance.apply(command));
+    }
+
+    void applyWithoutResult(Command command) {
+        index = command.index();
+        instance.applyWithoutResult(command);
+    }
+
+    /** Applies each command as a batch of its own. */
+    void applyEach(List<Command> commands, LongPredicate checkpoints) {
+        for (Command command : commands) {
+            apply(command);
+            endBatch(checkpoints);
+        }
+    }
+
+    /** Ends a batch, and records the state if this index is a checkpoint. */
+    void endBatch(LongPredicate checkpoints) {
+        instance.applied(index);
+        if (checkpoints.test(index)) {
+            recordState();
+        }
+    }
+
+    void recordState() {
+        states.put(
+                index, new State(instance.snapshot(), instance.view(), instance.clusterVersion()));
+    }
+
+    void restore(long at, Bytes snapshot, int clusterVersion, int chunkBytes) {
+        index = at;
+        instance.restore(at, snapshot, chunkBytes);
+        instance.raiseClusterVersion(clusterVersion);
+    }
+
+    /**
+     * Whether the state is recorded after this many commands: always at first, and then ever more
+     * rarely, so that the work stays linear for a growing state.
+     */
+    static boolean isCheckpoint(int commands) {
+        return commands % Math.max(1, Integer.highestOneBit(commands) / 2) == 0 || commands <= 8;
+    }
+}

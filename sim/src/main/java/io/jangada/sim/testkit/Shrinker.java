@@ -1,0 +1,66 @@
+package io.jangada.sim.testkit;
+
+import io.jangada.sim.script.DeltaDebugger;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Function;
+
+/** Removes commands for as long as an experiment shows the same defect. */
+final class Shrinker {
+    /** Shrinking stops after this many attempts, or once they add up to this many commands. */
+    private static final int ATTEMPTS_MAX = 500;
+
+    private static final long COMMANDS_MAX = 20_000;
+
+    private final Subject subject;
+    private final List<Long> suspects;
+    private final int total;
+
+    /** {@code total} is the number of commands in the run. */
+    Shrinker(Subject subject, List<Long> suspects, int total) {
+        this.subject = subject;
+        this.suspects = suspects;
+        this.total = total;
+    }
+
+    /** Runs one experiment, and returns its defect with the fewest commands, or null. */
+    @Nullable Diagnosis diagnose(
+            Experiments start, Function<Experiments, @Nullable Defect> experiment) {
+        Defect defect = experiment.apply(start);
+        if (defect == null) {
+            return null;
+        }
+        Search search = new Search(experiment, defect);
+        List<Command> fewest = DeltaDebugger.minimize(start.reached(), search::stillFails);
+        return new Diagnosis(search.defect, fewest, total);
+    }
+
+    private final class Search {
+        private final Function<Experiments, @Nullable Defect> experiment;
+        private Defect defect;
+        private long commands;
+        private int attempts;
+
+        Search(Function<Experiments, @Nullable Defect> experiment, Defect defect) {
+            this.experiment = experiment;
+            this.defect = defect;
+        }
+
+        boolean stillFails(List<Command> fewer) {
+            if (commands > COMMANDS_MAX || ++attempts > ATTEMPTS_MAX) {
+                return false;
+            }
+            commands += fewer.size();
+            Defect found = experiment.apply(new Experiments(subject, fewer, suspects));
+            // States that differ only between two checkpoints show first as different results.
+            if (found == null
+                    || !(defect.isLike(found) || found.problem == Problem.NOT_DETERMINISTIC)) {
+                return false;
+            }
+            defect = found;
+            return true;
+        }
+    }
+}
