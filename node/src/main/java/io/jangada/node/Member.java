@@ -9,6 +9,7 @@ import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.FollowerTracker;
+import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.SlowDiskDetector;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -94,6 +95,8 @@ public final class Member<R> {
     private final QueryRunner queries;
     private final IndexWaiters indexWaiters;
     private final Driver<R> driver;
+    private final LatencyReporter latencies;
+    private final NodeMetrics metrics;
     private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
     private final StartupGate startupGate;
@@ -142,6 +145,7 @@ public final class Member<R> {
         this.config = config;
         this.clock = clock;
         this.wakes = wakes;
+        this.latencies = new LatencyReporter(clock);
         this.journal = storage.journal();
         this.inbox = inbox(config, wakes.driver());
         inbox.publishVersions(versions, state::clusterVersion);
@@ -179,26 +183,28 @@ public final class Member<R> {
         this.snapshotWorker =
                 new SnapshotWorker(
                         journal.snapshots(), config.snapshots(), clock, inbox, wakes.snapshot());
-        this.driver =
-                new Driver<>(
-                        new Driver.Dependencies<>(
-                                config,
-                                boot,
-                                raft,
-                                recorder,
-                                instruments.observer(),
-                                journal,
-                                transport,
-                                clock,
-                                inbox,
-                                proposals,
-                                reads,
-                                applier,
-                                List.of(queries.queue(), indexWaiters.queue()),
-                                snapshotWorker,
-                                snapshot,
-                                slowDisk,
-                                stop));
+        Driver.Dependencies<R> parts =
+                new Driver.Dependencies<>(
+                        config,
+                        boot,
+                        raft,
+                        recorder,
+                        instruments.observer(),
+                        latencies,
+                        journal,
+                        transport,
+                        clock,
+                        inbox,
+                        proposals,
+                        reads,
+                        applier,
+                        List.of(queries.queue(), indexWaiters.queue()),
+                        snapshotWorker,
+                        snapshot,
+                        slowDisk,
+                        stop);
+        this.driver = new Driver<>(parts);
+        this.metrics = new NodeMetrics(driver, parts, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
         this.sessions = new SessionProposer<>(this, applier.sessions().hasCodec());
     }
@@ -240,6 +246,11 @@ public final class Member<R> {
         @Override
         public void persisted(long write) {
             inbox.report(new DriverInbox.EntriesPersisted(write));
+        }
+
+        @Override
+        public void fsynced(long nanos) {
+            latencies.onFsynced(nanos);
         }
 
         @Override
@@ -634,6 +645,11 @@ public final class Member<R> {
     @Deprecated
     public boolean spaceShort() {
         return isDiskFull();
+    }
+
+    /** See {@link Node#metrics}. */
+    public NodeMetrics metrics() {
+        return metrics;
     }
 
     /** See {@link Node#stats}. */

@@ -593,6 +593,11 @@ public final class Node<R> implements AutoCloseable {
         return member.status();
     }
 
+    /** Returns a live view of this member's queue depths and latencies, for monitoring. */
+    public NodeMetrics metrics() {
+        return member.metrics();
+    }
+
     /** Returns this member's counters and gauges, for monitoring. */
     public Stats stats() {
         return member.stats();

@@ -398,6 +398,9 @@ public final class Journal implements AutoCloseable {
         /** Every append up to number {@code write} is durable. */
         void persisted(long write);
 
+        /** A batch of the log is durable; its write and fsync took {@code nanos}. */
+        default void fsynced(long nanos) {}
+
         /** {@code hardState}, or a later one, is durable. */
         void saved(HardState hardState);
 

@@ -301,6 +301,7 @@ final class WalAppender {
         syncedAtNanos = nanoTime.getAsLong();
         activeBytes = segment.usedBytes();
         queuedBytes.addAndGet(-encodedBytes);
+        listener.fsynced(syncedAtNanos - writeTimer.startNanos());
         if (encodedWrite > persistedWrite) {
             persistedWrite = encodedWrite;
             listener.persisted(encodedWrite);

@@ -24,6 +24,11 @@ final class WriteTimer {
         running = false;
     }
 
+    /** When the latest write started. */
+    long startNanos() {
+        return startNanos;
+    }
+
     /** Nanoseconds from the start of the write until {@code now}; 0 if none is in flight. */
     long elapsedNanos(long now) {
         return running ? Math.max(0, now - startNanos) : 0;

@@ -86,6 +86,7 @@ public final class Driver<R> implements Part {
     private final ClusterVersionRaiser versionRaiser;
     private final SessionExpirer sessionExpirer;
     private final ListenerNotifier listeners;
+    private final LatencyReporter latencies;
     private final FollowerTracker followers = new FollowerTracker();
     private final List<DeadlineQueue<?>> applyRequests;
 
@@ -121,6 +122,7 @@ public final class Driver<R> implements Part {
                         inbox,
                         config,
                         dependencies.snapshot().lastIncludedIndex());
+        this.latencies = dependencies.latencies();
         this.applyRequests = dependencies.applyRequests();
         this.listeners = new ListenerNotifier(config.self(), this::requestTurn);
         this.snapshots =
@@ -190,6 +192,7 @@ public final class Driver<R> implements Part {
             Raft raft,
             RaftStepper recorder,
             Observer observer,
+            LatencyReporter latencies,
             Journal journal,
             Transport transport,
             Clock clock,
@@ -554,9 +557,13 @@ public final class Driver<R> implements Part {
                         payloadsForAppend(append, input, payloads),
                         append.truncates());
                 forwarder.onSent(true);
+                latencies.onAppended(append.entries().last(), raft);
             }
             case Output.Send(var to, var message) -> send(to, message, payloads);
-            case Output.Commit(var index) -> commitDispatcher.commit(index);
+            case Output.Commit(var index) -> {
+                commitDispatcher.commit(index);
+                latencies.onCommitted(index, raft);
+            }
             case Output.ReadReady(var ticket, var readIndex) ->
                     readDispatcher.onReadReady(ticket, readIndex);
             case Output.Refuse(var ticket, var why) -> {
@@ -636,6 +643,7 @@ public final class Driver<R> implements Part {
     private void onLeaderChanged(@Nullable ServerId newLeader) {
         leader = newLeader;
         termStartIndex = raft.status().lastLogIndex();
+        latencies.onLeaderChanged();
         versionRaiser.onLeaderChanged();
         sessionExpirer.restartTimers();
         membership.onLeaderChanged(newLeader);
@@ -757,6 +765,10 @@ public final class Driver<R> implements Part {
 
     public long committedIndex() {
         return commitDispatcher.commitIndex();
+    }
+
+    public long snapshotsWritten() {
+        return snapshots.completedWrites();
     }
 
     public long snapshotsRestored() {

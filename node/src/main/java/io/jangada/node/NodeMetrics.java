@@ -1,0 +1,91 @@
+package io.jangada.node;
+
+import io.jangada.node.internal.apply.QueryRunner;
+import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.driver.LatencyReporter;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.snapshot.SnapshotWorker;
+import io.jangada.node.storage.Journal;
+
+/**
+ * A live view of a member's queue depths and latencies, which complements {@link Stats} and {@link
+ * Node#status}. Any thread may use it, also after the member has stopped.
+ */
+public final class NodeMetrics {
+    private final Driver<?> driver;
+    private final PendingProposals<?> proposals;
+    private final PendingReads reads;
+    private final QueryRunner queries;
+    private final DriverInbox inbox;
+    private final Journal journal;
+    private final SnapshotWorker snapshotWorker;
+    private final LatencyReporter latencies;
+
+    NodeMetrics(Driver<?> driver, Driver.Dependencies<?> parts, QueryRunner queries) {
+        this.driver = driver;
+        this.proposals = parts.proposals();
+        this.reads = parts.reads();
+        this.queries = queries;
+        this.inbox = parts.inbox();
+        this.journal = parts.journal();
+        this.snapshotWorker = parts.snapshotWorker();
+        this.latencies = parts.latencies();
+    }
+
+    /** Returns false once the member is closed or has failed. */
+    public boolean isRunning() {
+        return !driver.isStopped();
+    }
+
+    /** Returns the size of the commands that {@link Stats#proposalsPending} counts. */
+    public long pendingProposalBytes() {
+        return proposals.bytes();
+    }
+
+    /** Returns the number of linearizable reads that wait for the leader or the apply thread. */
+    public int pendingReads() {
+        return reads.pending();
+    }
+
+    /** Returns the number of queries that wait for the apply thread or are running. */
+    public int pendingQueries() {
+        return queries.queue().size();
+    }
+
+    /** Returns the number of frames from peers that wait for the Raft thread. */
+    public int inboxFrames() {
+        return inbox.controlFrames() + inbox.appendFrames() + inbox.chunkFrames();
+    }
+
+    /** Returns the bytes that wait to become durable in the write-ahead log. */
+    public long walQueuedBytes() {
+        return journal.queuedBytes();
+    }
+
+    /** Returns the number of snapshots that the member has written since it started. */
+    public long snapshotsWritten() {
+        return driver.snapshotsWritten();
+    }
+
+    /** Returns the size of the newest snapshot on disk, or 0 if there is none. */
+    public long snapshotBytes() {
+        return snapshotWorker.newestBytes();
+    }
+
+    /**
+     * Adds a listener for latency samples, unless it is already added. The member takes samples
+     * only while it has a listener.
+     *
+     * @throws IllegalStateException if the member already has 16 latency listeners
+     */
+    public void addLatencyListener(LatencyListener listener) {
+        latencies.add(listener);
+    }
+
+    /** Removes a listener. A call that has already begun may still arrive. */
+    public void removeLatencyListener(LatencyListener listener) {
+        latencies.remove(listener);
+    }
+}
