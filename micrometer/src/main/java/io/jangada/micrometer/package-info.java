@@ -1,4 +1,7 @@
-/** Micrometer metrics of an embedded Raft member. */
+/**
+ * Micrometer metrics of an embedded Raft member. Start with {@link
+ * io.jangada.micrometer.RaftMetrics}.
+ */
 @NullMarked
 package io.jangada.micrometer;
 
