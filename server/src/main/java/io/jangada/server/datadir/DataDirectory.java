@@ -18,7 +18,6 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.transport.IncarnationFile;
 
 import java.io.IOException;
@@ -32,15 +31,12 @@ import java.util.SortedMap;
  * A member's opened and locked data directory. The file {@code cluster} holds the bootstrap record;
  * {@code member/} holds the write-ahead log, the snapshots, the identity, the boots and the flight
  * recorder; {@code peers} holds the incarnations of the other members.
- *
- * @param walWriteLatency the latency of write-ahead log writes, including their fsync
  */
 public record DataDirectory(
         ClusterBootstrap bootstrap,
         Opening.Recovered storage,
         IncarnationFile peers,
-        BootGuard bootGuard,
-        DurationHistogram walWriteLatency) {
+        BootGuard bootGuard) {
     /** The flight recorder's file, relative to the data directory. */
     public static final String BLACK_BOX = "member/blackbox";
 
@@ -73,7 +69,6 @@ public record DataDirectory(
                             + directory
                             + ": a restore into it was not finished; delete it and restore again");
         }
-        DurationHistogram walWriteLatency = DurationHistogram.exponential(0.001, 14);
         Path file = directory.resolve(CLUSTER);
         if (config.forceNewCluster() && !Files.exists(directory.resolve(IDENTITY))) {
             throw new StartupException(
@@ -94,8 +89,7 @@ public record DataDirectory(
         }
         Opening recovery;
         try {
-            Disk disk =
-                    new MonitoredDisk(FileDisk.open(directory.resolve(MEMBER)), walWriteLatency);
+            Disk disk = new MonitoredDisk(FileDisk.open(directory.resolve(MEMBER)));
             recovery =
                     forceNow
                             ? Recovery.forceNewCluster(
@@ -128,11 +122,7 @@ public record DataDirectory(
                     write(current, file);
                 }
                 yield new DataDirectory(
-                        current,
-                        storage,
-                        openPeers(directory),
-                        openBootGuard(directory, storage),
-                        walWriteLatency);
+                        current, storage, openPeers(directory), openBootGuard(directory, storage));
             }
         };
     }

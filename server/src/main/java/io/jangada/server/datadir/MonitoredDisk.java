@@ -1,7 +1,6 @@
 package io.jangada.server.datadir;
 
 import io.jangada.node.storage.Disk;
-import io.jangada.server.metrics.DurationHistogram;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -9,38 +8,22 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A {@link Disk} decorator that measures write latency, including fsync, and logs when the disk
- * becomes full or has free space again.
- */
+/** A {@link Disk} decorator that logs when the disk becomes full or has free space again. */
 final class MonitoredDisk implements Disk {
     private static final System.Logger LOG = System.getLogger(MonitoredDisk.class.getName());
 
     private final Disk disk;
-    private final DurationHistogram writeLatency;
 
     /** The size of the largest file that did not fit; 0 while the disk has free space. */
     private final AtomicLong refusedBytes = new AtomicLong();
 
-    MonitoredDisk(Disk disk, DurationHistogram writeLatency) {
+    MonitoredDisk(Disk disk) {
         this.disk = disk;
-        this.writeLatency = writeLatency;
     }
 
     @Override
     public void submit(Operation operation, Completion done) {
-        switch (operation) {
-            case Operation.Write write -> {
-                long startNanos = System.nanoTime();
-                disk.submit(
-                        write,
-                        failure -> {
-                            writeLatency.record(System.nanoTime() - startNanos);
-                            done.done(failure);
-                        });
-            }
-            case Operation.Read read -> disk.submit(read, done);
-        }
+        disk.submit(operation, done);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.jangada.database.Commands;
 import io.jangada.database.Database;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
+import io.jangada.node.LatencyListener;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadOutcome;
@@ -169,7 +170,7 @@ public final class MemberServer implements AutoCloseable {
                             watchDispatcher,
                             leaseRenewals,
                             users(config, database, tokens),
-                            data.walWriteLatency(),
+                            measureWalWrites(node),
                             new PeerMetrics(replica.self(), transport, timed));
             return new MemberServer(
                     config,
@@ -307,6 +308,19 @@ public final class MemberServer implements AutoCloseable {
                     "cannot listen for peers on " + MemberUrl.join(config.listenPeerUrls()),
                     unbound);
         }
+    }
+
+    private static DurationHistogram measureWalWrites(Node<?> node) {
+        DurationHistogram latency = DurationHistogram.exponential(0.001, 14);
+        node.metrics()
+                .addLatencyListener(
+                        new LatencyListener() {
+                            @Override
+                            public void fsynced(long nanos) {
+                                latency.record(nanos);
+                            }
+                        });
+        return latency;
     }
 
     private static ClientFrontend frontend(
