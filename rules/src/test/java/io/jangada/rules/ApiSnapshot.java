@@ -23,7 +23,17 @@ import java.util.zip.ZipOutputStream;
 final class ApiSnapshot {
     /** The modules whose public types and methods are promised to keep working. */
     static final List<String> LIBRARY_MODULES =
-            List.of("raft", "node", "kv", "database", "transport", "tls", "api", "client");
+            List.of(
+                    "raft",
+                    "node",
+                    "kv",
+                    "database",
+                    "transport",
+                    "tls",
+                    "api",
+                    "client",
+                    "embedded",
+                    "micrometer");
 
     private static final ClassTransform SIGNATURES_ONLY =
             ClassTransform.dropping(element ->

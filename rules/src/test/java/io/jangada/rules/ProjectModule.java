@@ -21,6 +21,8 @@ enum ProjectModule {
     API,
     TLS,
     TRANSPORT,
+    EMBEDDED,
+    MICROMETER,
     EXAMPLES,
     CLIENT,
     SERVER,
@@ -36,6 +38,8 @@ enum ProjectModule {
             case NODE -> Set.of(RAFT);
             case DATABASE -> Set.of(NODE, KV);
             case TRANSPORT -> Set.of(NODE);
+            case EMBEDDED -> Set.of(TRANSPORT, TLS);
+            case MICROMETER -> Set.of(EMBEDDED);
             case EXAMPLES -> Set.of(TRANSPORT, CLIENT);
             case CLIENT -> Set.of(API, TLS);
             case SERVER -> Set.of(DATABASE, TRANSPORT, API, TLS);

@@ -26,6 +26,9 @@ final class ReleasedApiTest {
                             + "|seed\\.(Draw|Family|Scene)|check\\.Violation|chance\\.Choice"
                             + "|disk\\.SimDisk)(\\$.*)?");
 
+    private static final List<String> MODULES_ADDED_SINCE_RELEASE =
+            List.of("embedded", "micrometer");
+
     @TempDir private Path folder;
 
     @Test
@@ -63,6 +66,7 @@ final class ReleasedApiTest {
                         .toString();
 
         assertThat(ApiSnapshot.LIBRARY_MODULES)
+                .filteredOn(module -> !MODULES_ADDED_SINCE_RELEASE.contains(module))
                 .allMatch(module -> breaks.contains("io.jangada." + module + "."));
         assertThat(breaks.contains("io.jangada.sim.world.Workload: CLASS_REMOVED")).isTrue();
     }
