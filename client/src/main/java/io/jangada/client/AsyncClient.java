@@ -16,6 +16,8 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
 import io.jangada.client.retry.Retry;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +34,19 @@ public final class AsyncClient {
 
     private final Client client;
     private final ClusterConnections route;
+    private final @Nullable ClientSessions sessions;
     private final Duration timeout;
     private final KeyNamespace namespace;
 
-    AsyncClient(Client client, ClusterConnections route, Duration timeout, KeyNamespace namespace) {
+    AsyncClient(
+            Client client,
+            ClusterConnections route,
+            @Nullable ClientSessions sessions,
+            Duration timeout,
+            KeyNamespace namespace) {
         this.client = client;
         this.route = route;
+        this.sessions = sessions;
         this.timeout = timeout;
         this.namespace = namespace;
     }
@@ -233,6 +242,6 @@ public final class AsyncClient {
     <Q, R, T> CompletableFuture<T> call(
             UnaryRpc<Q, R> rpc, Q request, Function<R, T> responseMapper) {
         return RetryingCall.start(
-                rpc, request, responseMapper, route, Retry.STANDARD, timeout.toNanos());
+                rpc, request, responseMapper, route, sessions, Retry.STANDARD, timeout.toNanos());
     }
 }

@@ -1,5 +1,9 @@
 package io.jangada.client;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+
 /**
  * A failed client call. The subclass says whether the request may have taken effect: only {@link
  * OutcomeUnknown} means that it may have.
@@ -73,12 +77,31 @@ public abstract sealed class CallException extends RuntimeException {
     /**
      * A write was sent and no definite response arrived. It may have been applied, or may still be
      * applied later. Read the current state before retrying.
+     *
+     * <p>A write that is known to be applied, but has no response to return, is reported this way
+     * too, so that no caller takes it for a failure. {@link #applied} tells the two apart.
      */
     public static final class OutcomeUnknown extends CallException {
         private static final long serialVersionUID = 1;
 
+        private final @Nullable AppliedWrite applied;
+
         OutcomeUnknown(String code, String message) {
+            this(code, message, null);
+        }
+
+        OutcomeUnknown(String code, String message, @Nullable AppliedWrite applied) {
             super(code, message);
+            this.applied = applied;
+        }
+
+        /**
+         * Returns the revision and the branch if the write was certainly applied, exactly once, and
+         * only its response is unavailable. Do not send such a write again. An empty result means
+         * that the write may or may not have been applied.
+         */
+        public Optional<AppliedWrite> applied() {
+            return Optional.ofNullable(applied);
         }
     }
 }

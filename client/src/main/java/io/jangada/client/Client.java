@@ -33,9 +33,10 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Calls are spread over the endpoints round-robin. A failed call is retried on another endpoint
- * by the rules of {@link io.jangada.client.retry}: reads are retried freely, writes only when it is
- * certain that they had no effect. Each call, with its retries, ends within the client's timeout, 5
- * s by default.
+ * by the rules of {@link io.jangada.client.retry}: reads are retried freely. Against Jangada so are
+ * writes, in a {@linkplain Builder#sessions session} that applies each once; against etcd they are
+ * retried only when it is certain that they had no effect. Each call, with its retries, ends within
+ * the client's timeout, 5 s by default.
  *
  * <p>Each method blocks until it has a result, or throws a {@link CallException}; {@link #async}
  * offers the same calls as futures. String keys and values are encoded as UTF-8. A client is
@@ -50,13 +51,19 @@ public final class Client implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT_DEFAULT = Duration.ofSeconds(2);
 
     private final ClusterConnections connections;
+    private final @Nullable ClientSessions sessions;
     private final Duration timeout;
     private final AsyncClient async;
 
-    private Client(ClusterConnections connections, Duration timeout, KeyNamespace namespace) {
+    private Client(
+            ClusterConnections connections,
+            @Nullable ClientSessions sessions,
+            Duration timeout,
+            KeyNamespace namespace) {
         this.connections = connections;
+        this.sessions = sessions;
         this.timeout = timeout;
-        this.async = new AsyncClient(this, connections, timeout, namespace);
+        this.async = new AsyncClient(this, connections, sessions, timeout, namespace);
     }
 
     /**
@@ -86,7 +93,7 @@ public final class Client implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public Client withTimeout(Duration timeout) {
-        return new Client(connections, requirePositive(timeout), async.namespace());
+        return new Client(connections, sessions, requirePositive(timeout), async.namespace());
     }
 
     /**
@@ -113,7 +120,7 @@ public final class Client implements AutoCloseable {
 
     /** Like {@link #namespace(String)}, for a binary prefix. */
     public Client namespace(ByteString prefix) {
-        return new Client(connections, timeout, async.namespace().nested(prefix));
+        return new Client(connections, sessions, timeout, async.namespace().nested(prefix));
     }
 
     /**
@@ -126,13 +133,11 @@ public final class Client implements AutoCloseable {
     public Client pinnedTo(String endpoint) {
         for (int i = 0; i < connections.servers().size(); i++) {
             if (connections.name(i).equals(endpoint)) {
-                ClusterConnections pinned =
-                        new ClusterConnections(
-                                List.of(connections.servers().get(i)),
-                                List.of(connections.channel(i)),
-                                new Endpoints(1, 0),
-                                connections.credentials());
-                return new Client(pinned, timeout, async.namespace());
+                return new Client(
+                        connections.pinnedTo(i),
+                        sessions == null ? null : sessions.pinnedTo(i),
+                        timeout,
+                        async.namespace());
             }
         }
         throw new IllegalArgumentException(endpoint + " is not an endpoint of this client");
@@ -385,9 +390,15 @@ public final class Client implements AutoCloseable {
         return new Users(async);
     }
 
-    /** Closes the connections. Calls in flight fail. */
+    /**
+     * Closes the client's sessions and connections. Calls in flight fail. If the client has written
+     * in a session, waits at most one second for the cluster to close it.
+     */
     @Override
     public void close() {
+        if (sessions != null) {
+            sessions.close();
+        }
         connections.channels().forEach(ManagedChannel::shutdownNow);
     }
 
@@ -418,6 +429,7 @@ public final class Client implements AutoCloseable {
         private Duration connectTimeout = CONNECT_TIMEOUT_DEFAULT;
         private @Nullable AuthenticateRequest login;
         private ClientTlsConfig tls = ClientTlsConfig.NONE;
+        private boolean sessions = true;
 
         private Builder() {}
 
@@ -443,6 +455,17 @@ public final class Client implements AutoCloseable {
         /** Sets the timeout for establishing one connection (default: 2 s). Must be positive. */
         public Builder connectTimeout(Duration duration) {
             connectTimeout = requirePositive(duration);
+            return this;
+        }
+
+        /**
+         * Sets whether writes use sessions where the cluster has them (default: true). In a session
+         * the cluster applies a write once however often it arrives, so the client retries it when
+         * a member fails. The first write opens the session, which costs two round trips. Without
+         * sessions, as against etcd, such a write fails with {@link CallException.OutcomeUnknown}.
+         */
+        public Builder sessions(boolean enabled) {
+            sessions = enabled;
             return this;
         }
 
@@ -533,6 +556,7 @@ public final class Client implements AutoCloseable {
                             request,
                             AuthenticateResponse::getToken,
                             connections,
+                            null,
                             Retry.STANDARD,
                             timeout.toNanos())
                     .exceptionally(failure -> {
@@ -570,7 +594,11 @@ public final class Client implements AutoCloseable {
                         new TokenCredentials(() -> logIn(anonymous, user, timeout));
                 connections = new ClusterConnections(servers, channels, selector, credentials);
             }
-            return new Client(connections, timeout, KeyNamespace.NONE);
+            return new Client(
+                    connections,
+                    sessions ? new ClientSessions(connections) : null,
+                    timeout,
+                    KeyNamespace.NONE);
         }
     }
 }

@@ -36,6 +36,15 @@ record ClusterConnections(
                 : CallOptions.DEFAULT.withCallCredentials(credentials);
     }
 
+    /** Returns connections to this one endpoint, with a failure state of their own. */
+    ClusterConnections pinnedTo(int endpoint) {
+        return new ClusterConnections(
+                List.of(servers.get(endpoint)),
+                List.of(channel(endpoint)),
+                new Endpoints(1, 0),
+                credentials);
+    }
+
     ManagedChannel channel(int endpoint) {
         return channels.get(endpoint);
     }

@@ -1,6 +1,7 @@
 package io.jangada.client;
 
 import io.grpc.Status;
+import io.jangada.api.internal.SessionMetadata;
 import io.jangada.client.retry.Decision.Outcome;
 import io.jangada.client.retry.Failure;
 
@@ -36,6 +37,11 @@ final class FailureClassifier {
     /** Returns whether the server rejected the request only because it is overloaded. */
     static boolean isBusy(@Nullable String text) {
         return text != null && text.endsWith(TOO_MANY_REQUESTS);
+    }
+
+    /** Returns whether the peer reset the stream, as a stopping server or a proxy may. */
+    static boolean isStreamReset(Status status) {
+        return String.valueOf(status.getDescription()).startsWith("RST_STREAM");
     }
 
     /**
@@ -89,7 +95,9 @@ final class FailureClassifier {
      */
     private static Failure classifyResourceExhausted(Status status, boolean sent) {
         String text = Objects.requireNonNullElse(status.getDescription(), "");
-        if (text.startsWith(SERVER_ERROR_PREFIX) || text.startsWith(REQUEST_TOO_LARGE)) {
+        if (text.startsWith(SERVER_ERROR_PREFIX)
+                || text.startsWith(REQUEST_TOO_LARGE)
+                || SessionMetadata.Failure.of(status) != null) {
             return Failure.REFUSED;
         }
         if (text.contains("ENHANCE_YOUR_CALM")) {

@@ -4,17 +4,24 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.internal.SessionMetadata;
+import io.jangada.client.ClientSessions.Preparation;
 import io.jangada.client.retry.Decision;
 import io.jangada.client.retry.Decision.Outcome;
 import io.jangada.client.retry.Failure;
 import io.jangada.client.retry.Retry;
+import io.jangada.client.retry.SessionWrite;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -24,11 +31,14 @@ import java.util.function.Function;
  * Runs one unary call, with retries and failover between endpoints, until it succeeds or the retry
  * policy gives up.
  *
- * <p>Attempts never overlap, so each attempt hands the mutable fields to the next without a lock.
- * Only {@link #currentAttempt} is also read by a thread that cancels the call.
+ * <p>Attempts never overlap, so each attempt hands the mutable fields to the next without a lock. A
+ * thread that cancels the call touches none of them.
  */
 final class RetryingCall<Q, R, T> {
     private static final Status CLOSED = Status.CANCELLED.withDescription("the client is closed");
+
+    private static final Status NO_SESSIONS =
+            Status.UNAVAILABLE.withDescription("the server does not support the write's session");
 
     private static final ClientInterceptor REQUIRE_LEADER =
             MetadataUtils.newAttachHeadersInterceptor(UnaryRpc.requireLeaderHeaders());
@@ -38,9 +48,13 @@ final class RetryingCall<Q, R, T> {
     private final Function<R, T> responseMapper;
     private final ClusterConnections connections;
     private final Retry retry;
+
+    /** Both are null unless the call is a write that may use a session. */
+    private final @Nullable ClientSessions sessions;
+
+    private final @Nullable SessionWrite<String> write;
     private final long deadlineNanos;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private volatile @Nullable ClientCall<Q, R> currentAttempt;
     private int attempts;
 
     /** The number of attempts that timed out. */
@@ -56,11 +70,15 @@ final class RetryingCall<Q, R, T> {
 
     private int connectFailureEndpoint;
 
+    /** The failure of the latest attempt that may have been applied, which a retry may resolve. */
+    private @Nullable CallException unresolved;
+
     private RetryingCall(
             UnaryRpc<Q, R> rpc,
             Q request,
             Function<R, T> responseMapper,
             ClusterConnections connections,
+            @Nullable ClientSessions sessions,
             Retry retry,
             long timeoutNanos) {
         this.rpc = rpc;
@@ -68,6 +86,8 @@ final class RetryingCall<Q, R, T> {
         this.responseMapper = responseMapper;
         this.connections = connections;
         this.retry = retry;
+        this.sessions = rpc.retryable() == UnaryRpc.Retryable.IN_SESSION ? sessions : null;
+        this.write = this.sessions == null ? null : this.sessions.newWrite(retry);
         this.deadlineNanos = System.nanoTime() + timeoutNanos;
     }
 
@@ -81,54 +101,112 @@ final class RetryingCall<Q, R, T> {
             Q request,
             Function<R, T> responseMapper,
             ClusterConnections connections,
+            @Nullable ClientSessions sessions,
             Retry retry,
             long timeoutNanos) {
         RetryingCall<Q, R, T> call =
-                new RetryingCall<>(rpc, request, responseMapper, connections, retry, timeoutNanos);
-        var unused =
-                call.result.whenComplete((value, failure) -> {
-                    ClientCall<Q, R> running = call.currentAttempt;
-                    if (call.result.isCancelled() && running != null) {
-                        running.cancel("cancelled by the caller", null);
-                    }
-                });
+                new RetryingCall<>(
+                        rpc, request, responseMapper, connections, sessions, retry, timeoutNanos);
         call.attempt();
         return call.result;
     }
 
+    /** Runs the task after the delay. */
+    static void runAfter(long delayNanos, Runnable task) {
+        // Avoid the common pool: the application may fill it with blocking tasks.
+        CompletableFuture.delayedExecutor(
+                        delayNanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                .execute(task);
+    }
+
     private void attempt() {
-        if (result.isDone()) {
-            return;
-        }
         attempts++;
         long now = System.nanoTime();
         int endpoint = connections.endpoints().next(now);
-        if (connections.isClosed()) {
+        attemptAt(write == null ? endpoint : write.route(endpoint, now));
+    }
+
+    /** Begins an attempt, or continues it after a check of the endpoint or an opening. */
+    private void attemptAt(int endpoint) {
+        if (result.isDone()) {
+            completeWrite();
+            return;
+        }
+        if (isClosed()) {
             giveUp(Outcome.FAILED, endpoint, Failure.NOT_SENT, CLOSED);
             return;
         }
-        RequestSentTracer sent = new RequestSentTracer();
-        long attemptTimeoutNanos =
-                retry.attemptNanos(
+        TokenCredentials credentials = connections.credentials();
+        tokenGeneration = credentials == null ? 0 : credentials.generation();
+        Channel channel = connections.channel(endpoint);
+        if (sessions == null || write == null) {
+            send(endpoint, channel);
+            return;
+        }
+        CompletableFuture<Preparation> prepared = new CompletableFuture<>();
+        switch (sessions.next(write, endpoint, attemptTimeoutNanos(), prepared)) {
+            case CHECK_ENDPOINT, OPEN_SESSION -> {
+                Context context = Context.current();
+                var unused =
+                        prepared.thenAccept(done -> context.run(() -> onPrepared(endpoint, done)));
+            }
+            case SEND_IN_SESSION -> {
+                Metadata headers =
+                        SessionHeaders.of(
+                                write.session(), write.sequence(), write.firstIncomplete());
+                ClientInterceptor attach = MetadataUtils.newAttachHeadersInterceptor(headers);
+                send(endpoint, ClientInterceptors.intercept(channel, attach));
+            }
+            case SEND_WITHOUT_SESSION -> send(endpoint, channel);
+            case SKIP_ENDPOINT ->
+                    follow(decide(Failure.NOT_SENT), endpoint, Failure.NOT_SENT, NO_SESSIONS);
+        }
+    }
+
+    private void onPrepared(int endpoint, Preparation preparation) {
+        Status status = preparation.status();
+        if (status.isOk()) {
+            attemptAt(endpoint);
+        } else if (!refreshToken(status)) {
+            Failure failure = classify(preparation.endpoint(), status, preparation.sent());
+            // The write itself was not sent, whatever became of the call that it waited for.
+            boolean hopeless = failure == Failure.REFUSED || failure == Failure.BROKEN;
+            Decision decision = decide(hopeless ? Failure.REFUSED : Failure.NOT_SENT);
+            follow(decision, preparation.endpoint(), failure, status);
+        }
+    }
+
+    private long attemptTimeoutNanos() {
+        long now = System.nanoTime();
+        return write != null
+                ? write.attemptNanos(slowAttempts, now, deadlineNanos)
+                : retry.attemptNanos(
                         rpc.idempotent(),
                         connections.endpoints().count(),
                         slowAttempts,
                         now,
                         deadlineNanos);
-        TokenCredentials credentials = connections.credentials();
-        tokenGeneration = credentials == null ? 0 : credentials.generation();
+    }
+
+    private void send(int endpoint, Channel channel) {
+        RequestSentTracer sent = new RequestSentTracer();
         CallOptions options =
                 connections
                         .callOptions()
-                        .withDeadlineAfter(attemptTimeoutNanos, TimeUnit.NANOSECONDS)
+                        .withDeadlineAfter(attemptTimeoutNanos(), TimeUnit.NANOSECONDS)
                         .withStreamTracerFactory(sent);
-        Channel channel = connections.channel(endpoint);
         ClientCall<Q, R> call =
                 rpc.requiresLeader()
                         ? REQUIRE_LEADER.interceptCall(rpc.method(), options, channel)
                         : channel.newCall(rpc.method(), options);
-        currentAttempt = call;
         ClientCalls.asyncUnaryCall(call, request, new AttemptObserver(endpoint, sent));
+        // Only now, because a call that is cancelled before it starts never reports its end.
+        var unused =
+                result.whenComplete((value, failure) -> {
+                    if (result.isCancelled()) {
+                        call.cancel("cancelled by the caller", null);
+                    }
+                });
     }
 
     /** Receives the outcome of one attempt. */
@@ -149,7 +227,10 @@ final class RetryingCall<Q, R, T> {
 
         @Override
         public void onError(Throwable error) {
-            onAttemptFailed(endpoint, Status.fromThrowable(error), sent.wasSent());
+            Metadata trailers =
+                    Objects.requireNonNullElseGet(
+                            Status.trailersFromThrowable(error), Metadata::new);
+            onAttemptFailed(endpoint, Status.fromThrowable(error), trailers, sent.wasSent());
         }
 
         /** Completes the call only here, because an error status may still follow a message. */
@@ -164,6 +245,7 @@ final class RetryingCall<Q, R, T> {
                 return;
             }
             connections.endpoints().answered(endpoint);
+            completeWrite();
             T mapped;
             try {
                 mapped = responseMapper.apply(message);
@@ -178,16 +260,69 @@ final class RetryingCall<Q, R, T> {
         }
     }
 
-    private void onAttemptFailed(int endpoint, Status status, boolean sent) {
+    private void onAttemptFailed(int endpoint, Status status, Metadata trailers, boolean sent) {
+        if (write != null) {
+            onWriteFailed(write, endpoint, status, trailers, sent);
+        } else if (!refreshToken(status)) {
+            Failure failure = classify(endpoint, status, sent);
+            follow(decide(failure), endpoint, failure, status);
+        }
+    }
+
+    private void onWriteFailed(
+            SessionWrite<String> policy,
+            int endpoint,
+            Status status,
+            Metadata trailers,
+            boolean sent) {
+        SessionMetadata.Failure sessionFailure = SessionMetadata.Failure.of(status);
+        if (sessionFailure == SessionMetadata.Failure.RESPONSE_UNAVAILABLE) {
+            fail(SessionHeaders.responseUnavailable(status, trailers));
+            return;
+        }
+        if (sessionFailure == SessionMetadata.Failure.EXPIRED && policy.onSessionExpired()) {
+            attemptAt(endpoint);
+            return;
+        }
+        boolean recorded = SessionHeaders.isRecorded(trailers);
+        if (recorded) {
+            policy.onRecordedRejection();
+            unresolved = null;
+        }
+        if (refreshToken(status)) {
+            return;
+        }
+        Failure failure = recorded ? Failure.REFUSED : classify(endpoint, status, sent);
+        if (failure == Failure.REFUSED && FailureClassifier.isBusy(status.getDescription())) {
+            failure = policy.classifyBusy();
+        } else if (failure == Failure.BROKEN
+                && policy.hasSession()
+                && FailureClassifier.isStreamReset(status)) {
+            failure = Failure.UNAVAILABLE;
+        }
+        if (failure != Failure.NOT_SENT && failure != Failure.REFUSED) {
+            unresolved =
+                    FailureClassifier.toException(
+                            Outcome.UNKNOWN, failure, status, connections.name(endpoint));
+        }
+        follow(decide(failure), endpoint, failure, status);
+    }
+
+    /** Starts the next attempt with a new token, if the server rejected the old one. */
+    private boolean refreshToken(Status status) {
         TokenCredentials credentials = connections.credentials();
         if (credentials != null
                 && tokenRefreshes < TokenCredentials.REFRESHES_MAX
                 && credentials.invalidateIfStale(status.getDescription(), tokenGeneration)) {
             tokenRefreshes++;
             attempt();
-            return;
+            return true;
         }
-        long now = System.nanoTime();
+        return false;
+    }
+
+    /** Classifies a failure, and records what it says about the endpoint. */
+    private Failure classify(int endpoint, Status status, boolean sent) {
         Failure failure = FailureClassifier.classify(status, sent, connections.endpoints().count());
         if (!sent && status.getCode() == Status.Code.UNAVAILABLE) {
             connectFailure = status;
@@ -196,10 +331,17 @@ final class RetryingCall<Q, R, T> {
         slowAttempts += failure == Failure.SLOW ? 1 : 0;
         switch (failure) {
             case REFUSED, BROKEN -> connections.endpoints().answered(endpoint);
-            case NOT_SENT, UNAVAILABLE, SLOW -> connections.recordFailure(endpoint, now, jitter());
+            case NOT_SENT, UNAVAILABLE, SLOW ->
+                    connections.recordFailure(endpoint, System.nanoTime(), jitter());
         }
-        Decision decision =
-                retry.decide(
+        return failure;
+    }
+
+    private Decision decide(Failure failure) {
+        long now = System.nanoTime();
+        return write != null
+                ? write.decide(failure, attempts, now, deadlineNanos, jitter())
+                : retry.decide(
                         rpc.idempotent(),
                         failure,
                         attempts,
@@ -207,16 +349,16 @@ final class RetryingCall<Q, R, T> {
                         now,
                         deadlineNanos,
                         jitter());
+    }
+
+    private void follow(Decision decision, int endpoint, Failure failure, Status status) {
         switch (decision) {
-            case Decision.Again ignored when connections.isClosed() ->
+            case Decision.Again ignored when isClosed() ->
                     giveUp(Outcome.FAILED, endpoint, Failure.NOT_SENT, CLOSED);
             case Decision.Again again ->
-                    // Avoid the common pool: the application may fill it with blocking tasks.
-                    CompletableFuture.delayedExecutor(
-                                    again.delayNanos(),
-                                    TimeUnit.NANOSECONDS,
-                                    Thread::startVirtualThread)
-                            .execute(() -> retryUnlessExpired(endpoint, failure, status));
+                    runAfter(
+                            again.delayNanos(),
+                            () -> retryUnlessExpired(endpoint, failure, status));
             case Decision.GiveUp giveUp -> giveUp(giveUp.outcome(), endpoint, failure, status);
         }
     }
@@ -233,6 +375,18 @@ final class RetryingCall<Q, R, T> {
     }
 
     private void giveUp(Outcome outcome, int endpoint, Failure failure, Status status) {
+        if (unresolved != null) {
+            // Why a retry failed says nothing about the attempt that may have been applied.
+            fail(
+                    failure != Failure.REFUSED
+                            ? unresolved
+                            : new CallException.OutcomeUnknown(
+                                    unresolved.code(),
+                                    unresolved.getMessage()
+                                            + "; the retry was rejected: "
+                                            + status.getDescription()));
+            return;
+        }
         Status earlier = connectFailure;
         Status reported = status;
         int reportedEndpoint = endpoint;
@@ -243,9 +397,25 @@ final class RetryingCall<Q, R, T> {
                     status.withDescription(earlier.getDescription()).withCause(earlier.getCause());
             reportedEndpoint = connectFailureEndpoint;
         }
-        result.completeExceptionally(
+        fail(
                 FailureClassifier.toException(
                         outcome, failure, reported, connections.name(reportedEndpoint)));
+    }
+
+    private void fail(CallException failure) {
+        completeWrite();
+        result.completeExceptionally(failure);
+    }
+
+    /** Comes before the result, so that the caller's next write declares this one complete. */
+    private void completeWrite() {
+        if (write != null) {
+            write.complete();
+        }
+    }
+
+    private boolean isClosed() {
+        return connections.isClosed() || (sessions != null && sessions.isClosed());
     }
 
     private static double jitter() {

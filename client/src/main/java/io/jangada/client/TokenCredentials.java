@@ -65,10 +65,7 @@ final class TokenCredentials extends CallCredentials {
      * @param usedGeneration the token generation from before the call
      */
     synchronized boolean invalidateIfStale(@Nullable String errorText, long usedGeneration) {
-        if (errorText == null
-                || !(errorText.contains(INVALID_TOKEN)
-                        || errorText.contains(OLD_AUTH_REVISION)
-                        || errorText.contains(EMPTY_USER_NAME))) {
+        if (!isStale(errorText)) {
             return false;
         }
         if (generation == usedGeneration) {
@@ -76,6 +73,14 @@ final class TokenCredentials extends CallCredentials {
             token = null;
         }
         return true;
+    }
+
+    /** Returns whether the error means that the call needs a new token. */
+    static boolean isStale(@Nullable String errorText) {
+        return errorText != null
+                && (errorText.contains(INVALID_TOKEN)
+                        || errorText.contains(OLD_AUTH_REVISION)
+                        || errorText.contains(EMPTY_USER_NAME));
     }
 
     @Override

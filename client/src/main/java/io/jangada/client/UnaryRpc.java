@@ -99,21 +99,29 @@ import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.api.v3lockpb.LockResponse;
 
 /**
- * A unary method of the etcd API, and whether it is idempotent and so may be retried after it was
- * sent.
+ * A unary method of the etcd API, and whether it may be retried after it was sent.
  *
  * <p>Compaction is not idempotent, because a second one fails. Neither is a change of users or
  * roles, because a delayed copy could undo a later change. Nor is a transaction, even a read-only
  * one, because the method does not tell the two kinds apart.
  */
-record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, boolean idempotent) {
+record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable) {
+
+    /** Whether a request may be sent again after an attempt that may have been applied. */
+    enum Retryable {
+        /** The method is idempotent. */
+        ALWAYS,
+        /** Only in a session, in which Jangada applies the request once. */
+        IN_SESSION,
+        NEVER
+    }
 
     static final UnaryRpc<RangeRequest, RangeResponse> RANGE =
-            new UnaryRpc<>(KVGrpc.getRangeMethod(), true);
+            new UnaryRpc<>(KVGrpc.getRangeMethod(), Retryable.ALWAYS);
     static final UnaryRpc<PutRequest, PutResponse> PUT =
-            new UnaryRpc<>(KVGrpc.getPutMethod(), false);
+            new UnaryRpc<>(KVGrpc.getPutMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =
-            new UnaryRpc<>(KVGrpc.getDeleteRangeMethod(), false);
+            new UnaryRpc<>(KVGrpc.getDeleteRangeMethod(), Retryable.IN_SESSION);
 
     /** 128 nested transactions are two messages each; protobuf's default stops at 100 messages. */
     private static final int TXN_RECURSION_LIMIT = 2 * 128 + 2;
@@ -125,93 +133,100 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, boolean idempotent) {
                                     ProtoUtils.marshallerWithRecursionLimit(
                                             TxnResponse.getDefaultInstance(), TXN_RECURSION_LIMIT))
                             .build(),
-                    false);
+                    Retryable.IN_SESSION);
     static final UnaryRpc<CompactionRequest, CompactionResponse> COMPACT =
-            new UnaryRpc<>(KVGrpc.getCompactMethod(), false);
+            new UnaryRpc<>(KVGrpc.getCompactMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<StatusRequest, StatusResponse> STATUS =
-            new UnaryRpc<>(MaintenanceGrpc.getStatusMethod(), true);
+            new UnaryRpc<>(MaintenanceGrpc.getStatusMethod(), Retryable.ALWAYS);
     static final UnaryRpc<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER =
-            new UnaryRpc<>(MaintenanceGrpc.getMoveLeaderMethod(), false);
+            new UnaryRpc<>(MaintenanceGrpc.getMoveLeaderMethod(), Retryable.NEVER);
     static final UnaryRpc<AlarmRequest, AlarmResponse> ALARM =
-            new UnaryRpc<>(MaintenanceGrpc.getAlarmMethod(), true);
+            new UnaryRpc<>(MaintenanceGrpc.getAlarmMethod(), Retryable.ALWAYS);
     static final UnaryRpc<LeaseGrantRequest, LeaseGrantResponse> LEASE_GRANT =
-            new UnaryRpc<>(LeaseGrpc.getLeaseGrantMethod(), false);
+            new UnaryRpc<>(LeaseGrpc.getLeaseGrantMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<LeaseRevokeRequest, LeaseRevokeResponse> LEASE_REVOKE =
-            new UnaryRpc<>(LeaseGrpc.getLeaseRevokeMethod(), false);
+            new UnaryRpc<>(LeaseGrpc.getLeaseRevokeMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> LEASE_TIME_TO_LIVE =
-            new UnaryRpc<>(LeaseGrpc.getLeaseTimeToLiveMethod(), true);
+            new UnaryRpc<>(LeaseGrpc.getLeaseTimeToLiveMethod(), Retryable.ALWAYS);
     static final UnaryRpc<LeaseLeasesRequest, LeaseLeasesResponse> LEASES =
-            new UnaryRpc<>(LeaseGrpc.getLeaseLeasesMethod(), true);
+            new UnaryRpc<>(LeaseGrpc.getLeaseLeasesMethod(), Retryable.ALWAYS);
 
     /** A streaming method, used here with one request and one response. */
     static final UnaryRpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> LEASE_RENEW =
-            new UnaryRpc<>(LeaseGrpc.getLeaseKeepAliveMethod(), true);
+            new UnaryRpc<>(LeaseGrpc.getLeaseKeepAliveMethod(), Retryable.ALWAYS);
 
     static final UnaryRpc<MemberListRequest, MemberListResponse> MEMBERS =
-            new UnaryRpc<>(ClusterGrpc.getMemberListMethod(), true);
+            new UnaryRpc<>(ClusterGrpc.getMemberListMethod(), Retryable.ALWAYS);
     static final UnaryRpc<MemberAddRequest, MemberAddResponse> MEMBER_ADD =
-            new UnaryRpc<>(ClusterGrpc.getMemberAddMethod(), false);
+            new UnaryRpc<>(ClusterGrpc.getMemberAddMethod(), Retryable.NEVER);
     static final UnaryRpc<MemberRemoveRequest, MemberRemoveResponse> MEMBER_REMOVE =
-            new UnaryRpc<>(ClusterGrpc.getMemberRemoveMethod(), false);
+            new UnaryRpc<>(ClusterGrpc.getMemberRemoveMethod(), Retryable.NEVER);
     static final UnaryRpc<MemberUpdateRequest, MemberUpdateResponse> MEMBER_UPDATE =
-            new UnaryRpc<>(ClusterGrpc.getMemberUpdateMethod(), false);
+            new UnaryRpc<>(ClusterGrpc.getMemberUpdateMethod(), Retryable.NEVER);
     static final UnaryRpc<MemberPromoteRequest, MemberPromoteResponse> MEMBER_PROMOTE =
-            new UnaryRpc<>(ClusterGrpc.getMemberPromoteMethod(), false);
+            new UnaryRpc<>(ClusterGrpc.getMemberPromoteMethod(), Retryable.NEVER);
     static final UnaryRpc<MemberReadmitRequest, MemberReadmitResponse> MEMBER_READMIT =
-            new UnaryRpc<>(AdminGrpc.getMemberReadmitMethod(), false);
+            new UnaryRpc<>(AdminGrpc.getMemberReadmitMethod(), Retryable.NEVER);
 
     static final UnaryRpc<AuthEnableRequest, AuthEnableResponse> AUTH_ENABLE =
-            new UnaryRpc<>(AuthGrpc.getAuthEnableMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getAuthEnableMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthDisableRequest, AuthDisableResponse> AUTH_DISABLE =
-            new UnaryRpc<>(AuthGrpc.getAuthDisableMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getAuthDisableMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthStatusRequest, AuthStatusResponse> AUTH_STATUS =
-            new UnaryRpc<>(AuthGrpc.getAuthStatusMethod(), true);
+            new UnaryRpc<>(AuthGrpc.getAuthStatusMethod(), Retryable.ALWAYS);
     static final UnaryRpc<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
-            new UnaryRpc<>(AuthGrpc.getAuthenticateMethod(), true);
+            new UnaryRpc<>(AuthGrpc.getAuthenticateMethod(), Retryable.ALWAYS);
     static final UnaryRpc<AuthUserAddRequest, AuthUserAddResponse> USER_ADD =
-            new UnaryRpc<>(AuthGrpc.getUserAddMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getUserAddMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthUserDeleteRequest, AuthUserDeleteResponse> USER_DELETE =
-            new UnaryRpc<>(AuthGrpc.getUserDeleteMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getUserDeleteMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>
-            USER_PASSWORD = new UnaryRpc<>(AuthGrpc.getUserChangePasswordMethod(), false);
+            USER_PASSWORD =
+                    new UnaryRpc<>(AuthGrpc.getUserChangePasswordMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthUserGetRequest, AuthUserGetResponse> USER_GET =
-            new UnaryRpc<>(AuthGrpc.getUserGetMethod(), true);
+            new UnaryRpc<>(AuthGrpc.getUserGetMethod(), Retryable.ALWAYS);
     static final UnaryRpc<AuthUserListRequest, AuthUserListResponse> USER_LIST =
-            new UnaryRpc<>(AuthGrpc.getUserListMethod(), true);
+            new UnaryRpc<>(AuthGrpc.getUserListMethod(), Retryable.ALWAYS);
     static final UnaryRpc<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse> USER_GRANT =
-            new UnaryRpc<>(AuthGrpc.getUserGrantRoleMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getUserGrantRoleMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse> USER_REVOKE =
-            new UnaryRpc<>(AuthGrpc.getUserRevokeRoleMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getUserRevokeRoleMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthRoleAddRequest, AuthRoleAddResponse> ROLE_ADD =
-            new UnaryRpc<>(AuthGrpc.getRoleAddMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getRoleAddMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthRoleDeleteRequest, AuthRoleDeleteResponse> ROLE_DELETE =
-            new UnaryRpc<>(AuthGrpc.getRoleDeleteMethod(), false);
+            new UnaryRpc<>(AuthGrpc.getRoleDeleteMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET =
-            new UnaryRpc<>(AuthGrpc.getRoleGetMethod(), true);
+            new UnaryRpc<>(AuthGrpc.getRoleGetMethod(), Retryable.ALWAYS);
     static final UnaryRpc<AuthRoleListRequest, AuthRoleListResponse> ROLE_LIST =
-            new UnaryRpc<>(AuthGrpc.getRoleListMethod(), true);
+            new UnaryRpc<>(AuthGrpc.getRoleListMethod(), Retryable.ALWAYS);
     static final UnaryRpc<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>
-            ROLE_GRANT = new UnaryRpc<>(AuthGrpc.getRoleGrantPermissionMethod(), false);
+            ROLE_GRANT =
+                    new UnaryRpc<>(AuthGrpc.getRoleGrantPermissionMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>
-            ROLE_REVOKE = new UnaryRpc<>(AuthGrpc.getRoleRevokePermissionMethod(), false);
+            ROLE_REVOKE =
+                    new UnaryRpc<>(AuthGrpc.getRoleRevokePermissionMethod(), Retryable.IN_SESSION);
 
     static final UnaryRpc<DefragmentRequest, DefragmentResponse> DEFRAGMENT =
-            new UnaryRpc<>(MaintenanceGrpc.getDefragmentMethod(), false);
+            new UnaryRpc<>(MaintenanceGrpc.getDefragmentMethod(), Retryable.NEVER);
     static final UnaryRpc<DowngradeRequest, DowngradeResponse> DOWNGRADE =
-            new UnaryRpc<>(MaintenanceGrpc.getDowngradeMethod(), false);
+            new UnaryRpc<>(MaintenanceGrpc.getDowngradeMethod(), Retryable.NEVER);
     static final UnaryRpc<HashKVRequest, HashKVResponse> HASH_KV =
-            new UnaryRpc<>(MaintenanceGrpc.getHashKVMethod(), true);
+            new UnaryRpc<>(MaintenanceGrpc.getHashKVMethod(), Retryable.ALWAYS);
 
     /** Not idempotent: a waiting call holds a place in the queue, which a retry would not have. */
     static final UnaryRpc<LockRequest, LockResponse> LOCK =
-            new UnaryRpc<>(LockGrpc.getLockMethod(), false);
+            new UnaryRpc<>(LockGrpc.getLockMethod(), Retryable.NEVER);
 
     static final UnaryRpc<CampaignRequest, CampaignResponse> CAMPAIGN =
-            new UnaryRpc<>(ElectionGrpc.getCampaignMethod(), false);
+            new UnaryRpc<>(ElectionGrpc.getCampaignMethod(), Retryable.NEVER);
     static final UnaryRpc<LeaderRequest, LeaderResponse> LEADER =
-            new UnaryRpc<>(ElectionGrpc.getLeaderMethod(), true);
+            new UnaryRpc<>(ElectionGrpc.getLeaderMethod(), Retryable.ALWAYS);
     static final UnaryRpc<ProclaimRequest, ProclaimResponse> PROCLAIM =
-            new UnaryRpc<>(ElectionGrpc.getProclaimMethod(), false);
+            new UnaryRpc<>(ElectionGrpc.getProclaimMethod(), Retryable.IN_SESSION);
+
+    boolean idempotent() {
+        return retryable == Retryable.ALWAYS;
+    }
 
     /**
      * Returns whether the call blocks until other clients act. A partitioned member would never

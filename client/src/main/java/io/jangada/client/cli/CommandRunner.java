@@ -385,11 +385,16 @@ public final class CommandRunner {
         }
     }
 
+    /**
+     * Connects without sessions. For a command that writes once, a session would triple the log
+     * entries, and {@code check perf} must send the same load as etcdctl's.
+     */
     private static Client connect(GlobalFlags settings) {
         Client.Builder builder =
                 GlobalFlags.clientBuilder(settings.endpoints(), settings.tls())
                         .connectTimeout(settings.dialTimeout())
-                        .timeout(settings.commandTimeout());
+                        .timeout(settings.commandTimeout())
+                        .sessions(false);
         GlobalFlags.Login user = settings.user();
         if (user != null) {
             builder.user(

@@ -8,6 +8,10 @@
  *
  * <p>An idempotent call is retried whenever the server was unavailable. Any other call is retried
  * only if it certainly had no effect; otherwise the caller is told that its outcome is unknown.
+ *
+ * <p>A write in a client session is applied once however often it is sent, so it is retried like an
+ * idempotent call. {@link SessionPool} holds a client's sessions and their sequence numbers, and
+ * {@link SessionWrite} makes the decisions for one write.
  */
 @NullMarked
 package io.jangada.client.retry;

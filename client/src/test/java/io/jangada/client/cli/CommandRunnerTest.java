@@ -32,6 +32,7 @@ import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Hang;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
+import io.jangada.client.testing.FakeSessionCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,21 @@ final class CommandRunnerTest {
             assertThat(run(environment, "put", "a", "b"))
                     .isEqualTo(new Output("{\"header\":{\"revision\":5}}\n", "", 0));
             assertThat(run(environment, "put", "a", "b", "-w", "simple").out()).isEqualTo("OK\n");
+        }
+    }
+
+    @Test
+    void putOpensNoSession() throws Exception {
+        try (FakeSessionCluster cluster = new FakeSessionCluster()) {
+            Map<String, String> environment =
+                    Map.of(
+                            "ETCDCTL_ENDPOINTS",
+                            cluster.startMember(),
+                            "ETCDCTL_COMMAND_TIMEOUT",
+                            "60s");
+            assertThat(run(environment, "put", "a", "b")).isEqualTo(new Output("OK\n", "", 0));
+            assertThat(cluster.puts).containsExactly("plain");
+            assertThat(cluster.checks).hasValue(0);
         }
     }
 

@@ -107,7 +107,10 @@ public record MirrorCommand(
                 from, to.isEmpty() ? from : ByteText.toByteString(to));
     }
 
-    /** Connects to the destination. Of the global flags, only the timeouts apply to it. */
+    /**
+     * Connects to the destination. Of the global flags, only the timeouts apply to it. Unlike other
+     * commands, a mirror runs long enough to meet failovers, so it uses sessions.
+     */
     private Client connectToDestination() {
         Client.Builder builder =
                 GlobalFlags.clientBuilder(
