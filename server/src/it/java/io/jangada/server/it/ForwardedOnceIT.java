@@ -85,7 +85,13 @@ final class ForwardedOnceIT {
     void noTransactionIsAppliedTwice() throws InterruptedException {
         int leader = CLUSTER.awaitLeader();
         int follower = EndToEndCluster.others(leader)[0];
-        Client client = CLUSTER.client(follower).withTimeout(TIMEOUT);
+        // A session would drop the second copy too, and hide a fault in the deduplication.
+        Client client =
+                Client.builder()
+                        .endpoints(List.of(CLUSTER.endpoint(follower)))
+                        .timeout(TIMEOUT)
+                        .sessions(false)
+                        .build();
         List<Thread> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(Thread.startVirtualThread(() -> incrementCounter(client)));
@@ -94,6 +100,7 @@ final class ForwardedOnceIT {
         for (Thread thread : clients) {
             thread.join();
         }
+        client.close();
         check(cuts);
     }
 

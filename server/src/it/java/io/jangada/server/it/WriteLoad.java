@@ -34,18 +34,29 @@ final class WriteLoad implements AutoCloseable {
     private final AtomicLong longestGap = new AtomicLong();
     private volatile boolean stopping;
 
-    private WriteLoad(List<String> endpoints, Duration pause) {
+    private WriteLoad(Client.Builder builder, Duration pause) {
         this.pause = pause;
-        client = Client.builder().endpoints(endpoints).timeout(TIMEOUT).build();
+        client = builder.build();
     }
 
     static WriteLoad start(EndToEndCluster cluster, int writers) {
         return start(cluster.endpoints(), writers, Duration.ZERO);
     }
 
-    /** Starts writers that use any of {@code endpoints} and pause after each write. */
+    /**
+     * Starts writers that use any of {@code endpoints} and pause after each write. Like etcd's
+     * clients they have no session, whose retries would hide what a member does to a write.
+     */
     static WriteLoad start(List<String> endpoints, int writers, Duration pause) {
-        WriteLoad load = new WriteLoad(endpoints, pause);
+        return start(
+                Client.builder().endpoints(endpoints).timeout(TIMEOUT).sessions(false),
+                writers,
+                pause);
+    }
+
+    /** Starts writers that share a client with these settings. */
+    static WriteLoad start(Client.Builder builder, int writers, Duration pause) {
+        WriteLoad load = new WriteLoad(builder, pause);
         for (int i = 0; i < writers; i++) {
             int writer = i;
             load.writers.add(Thread.startVirtualThread(() -> load.write(writer)));
