@@ -4,11 +4,13 @@ import io.jangada.server.admission.AcceptThrottle;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -31,10 +33,15 @@ final class ClientConnections {
     private static final int FLUSHES_PER_WRITE_MAX = 256;
 
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private volatile boolean draining;
 
     /** Tracks a new connection until it closes, and installs its handlers and its timeout. */
     void register(ChannelPipeline pipeline) {
         open.add(pipeline.channel());
+        if (draining) {
+            ChannelFuture _ = pipeline.channel().close();
+            return;
+        }
         pipeline.addFirst(new Http2UpgradeBlocker());
         consolidateFlushes(pipeline);
         Channel channel = pipeline.channel();
@@ -75,16 +82,39 @@ final class ClientConnections {
 
     /**
      * Stops accepting, sends GOAWAY, and waits up to {@code timeout} for the calls in flight.
-     * HTTP/1.1 has no GOAWAY, so its connections stay open. So does a listener that has no
-     * connection.
+     * HTTP/1.1 has no GOAWAY, so its connections stay open. A connection that has no protocol yet
+     * is closed: its first call would arrive just in time to be aborted.
      */
     void drain(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        draining = true;
         for (Channel acceptor : open.stream().map(Channel::parent).distinct().toList()) {
             ChannelFuture _ = acceptor.close().awaitUninterruptibly();
         }
-        boolean _ =
-                open.close(channel -> channel.pipeline().get(Http2ConnectionHandler.class) != null)
-                        .awaitUninterruptibly(timeout.toMillis());
+        for (Future<Void> drained : open.stream().map(ClientConnections::drain).toList()) {
+            boolean _ =
+                    drained.awaitUninterruptibly(
+                            deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /**
+     * Decides on the event loop, where the handshake cannot end between the check and the close.
+     */
+    private static Future<Void> drain(Channel channel) {
+        ChannelPromise drained = channel.newPromise();
+        channel.eventLoop()
+                .execute(() -> {
+                    ChannelPipeline pipeline = channel.pipeline();
+                    if (pipeline.get(Http2ConnectionHandler.class) != null
+                            || pipeline.get(ApplicationProtocolNegotiationHandler.class) != null
+                            || pipeline.get(Http2UpgradeBlocker.class) != null) {
+                        ChannelFuture _ = channel.close(drained);
+                    } else {
+                        boolean _ = drained.trySuccess();
+                    }
+                });
+        return drained;
     }
 
     /** Waits up to {@code timeout} until all connections are closed. */

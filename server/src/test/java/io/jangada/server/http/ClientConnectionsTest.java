@@ -10,12 +10,15 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.Mapping;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,6 +26,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ClientConnectionsTest {
     /** The start of a TLS record of 512 bytes. */
     private static final byte[] RECORD = {22, 3, 1, 2, 0, 1};
+
+    private static final Mapping<String, SslContext> NO_HOST =
+            _ -> {
+                throw new AssertionError(
+                        "the ClientHello is incomplete, so no host name can be looked up");
+            };
 
     private final EmbeddedChannel client =
             new EmbeddedChannel(
@@ -32,6 +41,8 @@ final class ClientConnectionsTest {
                     false,
                     new FlushConsolidationHandler());
 
+    private final ClientConnections connections = new ClientConnections();
+
     private void advanceSeconds(int seconds) {
         client.advanceTimeBy(seconds, TimeUnit.SECONDS);
         client.runScheduledPendingTasks();
@@ -39,7 +50,7 @@ final class ClientConnectionsTest {
 
     @Test
     void closesConnectionThatDoesNotIdentifyItsProtocol() {
-        new ClientConnections().register(client.pipeline());
+        connections.register(client.pipeline());
         client.writeInbound(Unpooled.wrappedBuffer(RECORD, 0, 3));
         advanceSeconds(9);
         assertThat(client.isOpen()).isTrue();
@@ -49,7 +60,7 @@ final class ClientConnectionsTest {
 
     @Test
     void keepsConnectionOpenAfterItsFirstBytes() {
-        new ClientConnections().register(client.pipeline());
+        connections.register(client.pipeline());
         client.writeInbound(Unpooled.wrappedBuffer(RECORD));
         advanceSeconds(1000);
         assertThat(client.isOpen()).isTrue();
@@ -57,13 +68,8 @@ final class ClientConnectionsTest {
 
     @Test
     void closesConnectionThatStallsInTheTlsHandshake() {
-        Mapping<String, SslContext> never =
-                _ -> {
-                    throw new AssertionError(
-                            "the ClientHello is incomplete, so no host name can be looked up");
-                };
-        client.pipeline().addLast(new SniHandler(never, 0, 0)); // no handshake timeout
-        new ClientConnections().register(client.pipeline());
+        client.pipeline().addLast(new SniHandler(NO_HOST, 0, 0)); // no handshake timeout
+        connections.register(client.pipeline());
         client.writeInbound(Unpooled.wrappedBuffer(RECORD));
         advanceSeconds(9);
         assertThat(client.isOpen()).isTrue();
@@ -72,8 +78,52 @@ final class ClientConnectionsTest {
     }
 
     @Test
+    void drainClosesConnectionInTheTlsHandshake() {
+        client.pipeline()
+                .addLast(new SniHandler(NO_HOST, 0, 0))
+                .addLast(
+                        new ApplicationProtocolNegotiationHandler("http/1.1") {
+                            @Override
+                            protected void configurePipeline(
+                                    ChannelHandlerContext context, String protocol) {}
+                        });
+        connections.register(client.pipeline());
+        client.writeInbound(Unpooled.wrappedBuffer(RECORD));
+        assertThat(client.isOpen()).isTrue();
+        drain();
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void drainClosesConnectionThatHasSentNothing() {
+        connections.register(client.pipeline());
+        drain();
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void drainLeavesHttp1ConnectionOpen() {
+        connections.register(client.pipeline());
+        client.writeInbound(Unpooled.copiedBuffer("GET /health", StandardCharsets.US_ASCII));
+        drain();
+        assertThat(client.isOpen()).isTrue();
+    }
+
+    @Test
+    void closesConnectionThatArrivesDuringTheDrain() {
+        drain();
+        connections.register(client.pipeline());
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    private void drain() {
+        connections.drain(Duration.ZERO);
+        client.runPendingTasks();
+    }
+
+    @Test
     void sendsResponsesOfOneEventLoopIterationInOneWrite() {
-        new ClientConnections().register(client.pipeline());
+        connections.register(client.pipeline());
         AtomicInteger writes = new AtomicInteger();
         client.pipeline()
                 .addFirst(
@@ -97,7 +147,7 @@ final class ClientConnectionsTest {
 
     @Test
     void installsTheAcceptThrottle() {
-        new ClientConnections().register(client.pipeline());
+        connections.register(client.pipeline());
         assertThat(client.parent().pipeline().get(AcceptThrottle.class)).isNotNull();
     }
 }
