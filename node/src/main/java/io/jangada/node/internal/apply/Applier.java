@@ -343,12 +343,16 @@ public final class Applier<R> implements Part {
             requests = snapshotRequests;
             snapshotRequests = new ArrayList<>();
         }
-        for (CompletableFuture<ImageOutcome> each : requests) {
-            Image image = machine.snapshot();
-            each.complete(
-                    image == null
-                            ? new ImageOutcome.None()
-                            : new ImageOutcome.Taken(lastApplied, image));
+        try {
+            for (CompletableFuture<ImageOutcome> each : requests) {
+                Image image = machine.snapshot();
+                each.complete(
+                        image == null
+                                ? new ImageOutcome.None()
+                                : new ImageOutcome.Taken(lastApplied, image));
+            }
+        } finally { // Completes only the requests that remain if the state machine has thrown.
+            requests.forEach(each -> each.complete(new ImageOutcome.Refused(Reason.STOPPED)));
         }
     }
 

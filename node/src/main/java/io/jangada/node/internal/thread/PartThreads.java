@@ -60,6 +60,8 @@ public final class PartThreads {
 
     private void run(Part part, WakeSignal signal, long idleNanosMax) {
         while (!stopped) {
+            // The embedder's code may have set the flag, and parking would then return at once.
+            Thread.interrupted();
             if (!part.turn()) {
                 signal.await(part.patience(idleNanosMax));
             }
