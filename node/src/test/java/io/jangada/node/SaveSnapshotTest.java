@@ -84,6 +84,40 @@ class SaveSnapshotTest {
     }
 
     @Test
+    void waitsForADownloadThatContainsItsIndex() {
+        VirtualMember follower = world.follower();
+        world.await(follower.add(1));
+        world.partitioned.add(follower.id);
+        long index = add();
+        save(leader);
+        world.partitioned.clear();
+        world.until(() -> follower.member.stats().snapshotExpected() > 0);
+        world.partitioned.add(follower.id);
+        CompletableFuture<SaveSnapshotOutcome> saved = follower.member.saveSnapshot();
+        world.run(2_500 * MS);
+        assertThat(saved).isNotDone();
+        assertThat(follower.counter.snapshots).as("captures during the download").isOne();
+
+        world.partitioned.clear();
+        assertThat(world.await(saved)).isEqualTo(new SaveSnapshotOutcome.Saved(index));
+        assertThat(follower.counter.openSnapshots).isZero();
+    }
+
+    @Test
+    void refusesBeforeAJoiningMemberHasAppliedItsFirstConfiguration() {
+        long index = add();
+        world.run(10 * MS);
+        world.all().forEach(each -> each.writing = each == leader);
+        VirtualMember joiner = world.join(4);
+        var _ =
+                leader.member.changeMembers(
+                        world.members(), world.members().withLearner(joiner.id));
+        world.await(joiner.member.awaitApplied(index));
+
+        assertThat(save(joiner)).isEqualTo(refused(Reason.BEHIND));
+    }
+
+    @Test
     void reportsStateMachineWithoutSnapshots() {
         leader.counter.supportsSnapshots = false;
         add();
