@@ -1,10 +1,12 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.Member;
 import io.jangada.node.Outcome;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -55,6 +57,19 @@ public interface Cluster<R> {
                                     case Answer.Got(var applied) -> new Answer.Got<>(applied);
                                     case Answer.Failed(var how) -> new Answer.Failed<>(how);
                                 }));
+    }
+
+    /**
+     * Makes any request of a member, numbered from 0, such as one in a client session, and passes
+     * its outcome to {@code done}.
+     *
+     * @throws UnsupportedOperationException in a cluster that does not override this
+     */
+    default <T> void call(
+            int member,
+            Function<Member<R>, CompletableFuture<T>> request,
+            Consumer<Answer<T>> done) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no members to call");
     }
 
     /** Like {@link #read}, but without a read index: the member's state may be stale. */

@@ -108,6 +108,7 @@ public final class World<R> {
     private @Nullable Consumer<String> traceSink;
     private Witness witness = Witness.NONE;
     private @Nullable RollingUpgrade upgrade;
+    private @Nullable VersionAdvertisements advertisements;
     private @Nullable DiskRollbacks rollbacks;
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
@@ -193,6 +194,16 @@ public final class World<R> {
     public World<R> withRollingUpgrade() {
         Choice choice = KeyedRandom.of(seed, "upgrade", 0);
         upgrade = new RollingUpgrade(this, choice, new ClusterVersionCheck(this, members));
+        return this;
+    }
+
+    /**
+     * Lets every member allow {@link io.jangada.node.ClusterVersion#LATEST} from its start, so that
+     * the version rises soon after the first election. Do not combine it with {@link
+     * #withRollingUpgrade}. Returns this object.
+     */
+    public World<R> withLatestClusterVersion() {
+        advertisements = new VersionAdvertisements(hosts.size());
         return this;
     }
 
@@ -357,7 +368,10 @@ public final class World<R> {
 
     /** Returns the versions of the process that {@code host} is starting. */
     VersionSupport versionsAtStart(SimHost<R> host) {
-        return upgrade == null ? VersionSupport.DEFAULT : upgrade.onStart(host);
+        if (upgrade != null) {
+            return upgrade.onStart(host);
+        }
+        return advertisements == null ? VersionSupport.DEFAULT : Release.NEW.support();
     }
 
     /** Records the boot of the process that {@code host} is starting, if members have guards. */
@@ -429,6 +443,9 @@ public final class World<R> {
         }
         if (upgrade != null) {
             upgrade.check().onCrash(host);
+        }
+        if (advertisements != null) {
+            advertisements.onCrash(host);
         }
         stateCoverage.crashed(host.number);
     }
@@ -510,6 +527,9 @@ public final class World<R> {
         if (rollbacks != null && !rollbacks.handshakes().delivers(hosts.get(from), host)) {
             return;
         }
+        if (advertisements != null) {
+            advertisements.beforeFrame(hosts.get(from), host);
+        }
         host.receive(hosts.get(from).id, host.crashPoints.onReceive(frame));
     }
 
@@ -574,6 +594,18 @@ public final class World<R> {
             call.send(member ->
                     whenComplete(
                             member.propose(command),
+                            outcome -> call.answer(new Answer.Got<>(outcome))));
+        }
+
+        @Override
+        public <T> void call(
+                int number,
+                Function<Member<R>, CompletableFuture<T>> request,
+                Consumer<Answer<T>> done) {
+            ClientCall<T> call = new ClientCall<>(hosts.get(number), done);
+            call.send(member ->
+                    whenComplete(
+                            request.apply(member),
                             outcome -> call.answer(new Answer.Got<>(outcome))));
         }
 

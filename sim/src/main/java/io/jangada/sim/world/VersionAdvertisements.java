@@ -1,0 +1,34 @@
+package io.jangada.sim.world;
+
+import io.jangada.node.Member;
+
+import java.util.Arrays;
+
+/**
+ * Passes each process's supported versions to a peer before its first frame, as a transport does,
+ * so that the cluster version rises when all hosts run the same release.
+ */
+final class VersionAdvertisements {
+    /** Whether the current process of one host has advertised to that of another. */
+    private final boolean[][] advertised;
+
+    VersionAdvertisements(int hosts) {
+        this.advertised = new boolean[hosts][hosts];
+    }
+
+    void onCrash(SimHost<?> host) {
+        Arrays.fill(advertised[host.number], false);
+        for (boolean[] row : advertised) {
+            row[host.number] = false;
+        }
+    }
+
+    void beforeFrame(SimHost<?> from, SimHost<?> to) {
+        Member<?> sender = from.member();
+        Member<?> receiver = to.member();
+        if (sender != null && receiver != null && !advertised[from.number][to.number]) {
+            advertised[from.number][to.number] = true;
+            receiver.receiver().advertised(from.id, sender.receiver().versionSupport());
+        }
+    }
+}
