@@ -7,6 +7,7 @@ import io.jangada.node.Node;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -93,6 +95,26 @@ class JoiningMemberTest {
             assertThat(fourth.members().voters()).contains(FOUR).doesNotContain(gone).hasSize(3);
         } finally {
             nodes.forEach(Node::close);
+        }
+    }
+
+    @Test
+    void refusesToAddMemberWithoutAddress() throws IOException, Malformed {
+        ServerId one = new ServerId(1);
+        Addresses all = addresses();
+        Addresses own = Addresses.NONE.with(one, Objects.requireNonNull(all.urls().get(one)));
+        Members alone = Members.of(one).withAddresses(own.encode());
+        try (Node<Long> node =
+                JoiningMember.start(directory, one, alone, own, new ReplicatedLog())) {
+            Addresses noScheme = own.with(FOUR, List.of("127.0.0.1:7000"));
+            ChangeOutcome refused = new ChangeOutcome.Refused(Refusal.BAD_CONFIGURATION);
+
+            assertThat(JoiningMember.change(node, now -> now.withJoining(FOUR))).isEqualTo(refused);
+            assertThat(JoiningMember.change(node, now -> noScheme.storeIn(now.withJoining(FOUR))))
+                    .isEqualTo(refused);
+            assertThat(JoiningMember.change(node, now -> all.storeIn(now.withJoining(FOUR))))
+                    .isEqualTo(new ChangeOutcome.Changed());
+            assertThat(Addresses.of(node.members())).isEqualTo(all);
         }
     }
 

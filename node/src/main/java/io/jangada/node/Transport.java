@@ -55,6 +55,14 @@ public interface Transport extends AutoCloseable {
     default void leader(@Nullable ServerId leader) {}
 
     /**
+     * Returns whether this transport would know where to reach {@code member} once {@code next} is
+     * in effect. A leader refuses to add a member without an address, which could never join.
+     */
+    default boolean hasAddress(ServerId member, Members next) {
+        return true;
+    }
+
+    /**
      * Queues a frame without blocking. The transport may hold it back until {@link #flush}.
      *
      * @return false only if the frame was dropped and will never be delivered, because the peer is

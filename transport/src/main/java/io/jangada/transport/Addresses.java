@@ -79,6 +79,15 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
     }
 
     /**
+     * Returns {@code members} with these addresses, and with its re-admissions. To add a member by
+     * id and URL, propose {@code Addresses.of(current).with(id,
+     * urls).storeIn(current.withJoining(id))}.
+     */
+    public Members storeIn(Members members) {
+        return Readmissions.carryOver(members, members.withAddresses(encode()));
+    }
+
+    /**
      * Decodes the addresses of a configuration, which may have none.
      *
      * @throws Malformed if they are not in this transport's format

@@ -98,6 +98,7 @@ public final class GrpcTransport implements Transport {
                         receiver,
                         peers,
                         this::updateConnections,
+                        this::reconnectIfRefused,
                         this::counters,
                         warnings,
                         (from, request, callback) ->
@@ -138,6 +139,16 @@ public final class GrpcTransport implements Transport {
                 loop);
     }
 
+    /** A peer that calls this member knows it now, for example because it was just added. */
+    private void reconnectIfRefused(ServerId peer) {
+        for (ConnectionType type : ConnectionType.values()) {
+            OutboundConnection connection = connection(type, peer);
+            if (connection != null) {
+                connection.reconnectIfRefused();
+            }
+        }
+    }
+
     private PeerCounters counters(ServerId peer) {
         return counters.computeIfAbsent(
                 peer, ignored -> new PeerCounters(nanos -> roundTripListener.accept(peer, nanos)));
@@ -161,6 +172,11 @@ public final class GrpcTransport implements Transport {
      */
     public void markAddedAt(long index) {
         peers.handshake().markAddedAt(index);
+    }
+
+    @Override
+    public boolean hasAddress(ServerId member, Members next) {
+        return peers.hasAddress(member, next);
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,7 @@ final class OutboundConnection {
 
     private List<Address> addresses = List.of();
     private @Nullable Attempt attempt;
+    private @Nullable Future<?> reconnect;
     private int attempts;
     private int consecutiveFailures;
     private boolean closed;
@@ -176,6 +178,15 @@ final class OutboundConnection {
                 connect();
             } else if (attempt != null && !next.contains(attempt.address)) {
                 attempt.call.cancel("the peer's address has changed", null);
+            }
+        });
+    }
+
+    /** Ends the delay that follows a refusal. May be called on any thread. */
+    void reconnectIfRefused() {
+        runOnLoop(() -> {
+            if (refused && attempt == null && reconnect != null && reconnect.cancel(false)) {
+                connect();
             }
         });
     }
@@ -313,7 +324,7 @@ final class OutboundConnection {
             consecutiveFailures = 0;
         }
         Duration wait = refused ? limits.backoffRefused() : backoff(limits, consecutiveFailures++);
-        schedule(this::connect, jittered(wait));
+        reconnect = loop.schedule(this::connect, jittered(wait), TimeUnit.NANOSECONDS);
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }

@@ -129,6 +129,22 @@ final class PeerDirectory {
         dropUnverifiedAddresses(); // the leader may only now be a configured member
     }
 
+    /** See {@link io.jangada.node.Transport#hasAddress}. */
+    boolean hasAddress(ServerId member, Members next) {
+        boolean known =
+                view.all.containsKey(member)
+                        || settings.peers().containsKey(member)
+                        || decodeAddresses(next).sockets().containsKey(member);
+        if (!known) {
+            warnings.warn(
+                    "member "
+                            + member
+                            + " cannot be added, because the new configuration has no URL of the"
+                            + " form http://host:port for it; see Addresses.storeIn");
+        }
+        return known;
+    }
+
     private static List<Address> union(List<Address> first, List<Address> second) {
         return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }

@@ -31,6 +31,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -48,6 +49,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
     private final Receiver receiver;
     private final PeerDirectory peers;
     private final Runnable onPeersChanged;
+    private final Consumer<ServerId> onMemberConnected;
     private final Function<ServerId, PeerCounters> counters;
     private final RateLimitedLog warnings;
     private final Answerer requestHandler;
@@ -59,7 +61,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
 
     /**
      * The given {@code Runnable} is run whenever a hello may have added a peer or changed its
-     * addresses.
+     * addresses. The {@code Consumer} receives the sender of each verified stream.
      */
     PeerService(
             TransportLimits limits,
@@ -67,6 +69,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             Receiver receiver,
             PeerDirectory peers,
             Runnable onPeersChanged,
+            Consumer<ServerId> onMemberConnected,
             Function<ServerId, PeerCounters> counters,
             RateLimitedLog warnings,
             Answerer requestHandler) {
@@ -75,6 +78,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         this.receiver = receiver;
         this.peers = peers;
         this.onPeersChanged = onPeersChanged;
+        this.onMemberConnected = onMemberConnected;
         this.counters = counters;
         this.warnings = warnings;
         this.requestHandler = requestHandler;
@@ -171,6 +175,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             case HelloExchange.Refused refused -> refuse(call, refused);
             case HelloExchange.Accepted accepted -> {
                 onPeersChanged.run(); // the hello may have advertised new addresses
+                onMemberConnected.accept(accepted.from());
                 yield accept(call, accepted, null);
             }
             case HelloExchange.Provisional provisional -> {

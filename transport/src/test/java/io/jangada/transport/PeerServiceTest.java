@@ -37,6 +37,7 @@ class PeerServiceTest {
                     b,
                     peers,
                     () -> {},
+                    _ -> {},
                     _ -> counters,
                     TestTransport.WARNINGS,
                     (_, _, callback) -> callback.accept(null));

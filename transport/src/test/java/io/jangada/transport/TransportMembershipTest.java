@@ -103,6 +103,43 @@ class TransportMembershipTest {
     }
 
     @Test
+    void refusedJoinerReconnectsOnceItIsAdded() {
+        TestTransport a = start(1, 5, members(1));
+        TransportSettings usual = TestTransport.settings(2, ports[2], 1, ports[1]);
+        TransportLimits limits = TestTransport.LIMITS;
+        TransportLimits patient =
+                new TransportLimits(
+                        limits.frameBytesMax(),
+                        limits.batchBytesMax(),
+                        limits.batchPayloadsMax(),
+                        limits.batchFramesMax(),
+                        limits.bufferBytesMax(),
+                        limits.bufferFramesMax(),
+                        limits.backoffMin(),
+                        limits.backoffMax(),
+                        Duration.ofHours(1),
+                        Duration.ofMinutes(1),
+                        limits.connectionsMax());
+        TestTransport joiner =
+                create(
+                                2,
+                                new TransportSettings(
+                                        usual.self(),
+                                        usual.listen(),
+                                        usual.peers(),
+                                        usual.clusterId(),
+                                        usual.incarnation(),
+                                        usual.initialCluster(),
+                                        patient))
+                        .start();
+        TestTransport.await(() -> joiner.traffic().failures() >= ConnectionType.values().length);
+
+        a.transport.members(members(1), 5, members(1, 2));
+
+        awaitConnected(joiner, 1);
+    }
+
+    @Test
     void connectsToNewMemberBeforeCommit() {
         TestTransport a = start(1, 5, members(1));
         a.transport.members(members(1), 5, members(1, 2));

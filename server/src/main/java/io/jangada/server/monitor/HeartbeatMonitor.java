@@ -77,6 +77,11 @@ public final class HeartbeatMonitor implements Transport {
     }
 
     @Override
+    public boolean hasAddress(ServerId member, Members next) {
+        return transport.hasAddress(member, next);
+    }
+
+    @Override
     public void leader(@Nullable ServerId leader) {
         transport.leader(leader);
     }

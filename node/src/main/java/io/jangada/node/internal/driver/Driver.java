@@ -356,11 +356,14 @@ public final class Driver<R> implements Part {
         return raft.status().lastLogIndex() > before;
     }
 
-    /** Steps the core, unless the input is a membership change that adds a removed member. */
+    /** Steps the core, unless the input is a membership change that adds an unusable member. */
     private void stepChange(Input input) {
         if (input instanceof Input.ChangeMembers(var ticket, var expected, var next)
                 && expected.equals(raft.members())) {
-            Refusal why = removedMembers.check(expected, next, isCaughtUpLeader());
+            Refusal why =
+                    membership.addsMemberWithoutAddress(expected, next)
+                            ? Refusal.BAD_CONFIGURATION
+                            : removedMembers.check(expected, next, isCaughtUpLeader());
             if (why != null) {
                 membershipChanges.onRejected(ticket, why, raft.durableTerm());
                 return;

@@ -9,6 +9,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
@@ -62,6 +63,13 @@ final class MembershipTracker {
     /** Called when the leader changes; the argument is null if no leader is known. */
     void onLeaderChanged(@Nullable ServerId leader) {
         transport.leader(leader);
+    }
+
+    /** Whether {@code next} adds a member that the transport could not connect to. */
+    boolean addsMemberWithoutAddress(Members current, Members next) {
+        SortedSet<ServerId> added = next.all();
+        added.removeAll(current.all());
+        return !added.stream().allMatch(member -> transport.hasAddress(member, next));
     }
 
     /** Called after each turn of the driver. */
