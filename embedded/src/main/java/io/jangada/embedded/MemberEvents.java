@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.EventQueue.Event;
 import io.jangada.embedded.EventQueue.Kind;
+import io.jangada.node.NodeListener;
 import io.jangada.node.Stop;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -20,7 +21,7 @@ import java.util.concurrent.Executor;
  * Takes a member's events on its threads, and queues them for each listener. It keeps the latest
  * event of each kind for listeners that are added later. Thread-safe, and never blocks.
  */
-final class MemberEvents implements Stop {
+final class MemberEvents implements NodeListener, Stop {
     static final int LISTENERS_MAX = 64;
 
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
@@ -64,19 +65,23 @@ final class MemberEvents implements Stop {
         }
     }
 
-    public void onLeading(long term) {
+    @Override
+    public void leading(long term) {
         publishRole(new Event(Kind.ROLE, listener -> listener.onLeading(term)));
     }
 
-    public void onFollowing(ServerId leader, long term) {
+    @Override
+    public void following(ServerId leader, long term) {
         publishRole(new Event(Kind.ROLE, listener -> listener.onFollowing(leader.value(), term)));
     }
 
-    public void onNoLeader() {
+    @Override
+    public void noLeader() {
         publishRole(NO_LEADER);
     }
 
-    public synchronized void onMembershipChanged(Members members) {
+    @Override
+    public synchronized void membershipChanged(Members members) {
         committed = members;
         Membership next = new Membership(members);
         if (!next.equals(membership) && !next.voters().isEmpty()) {
@@ -104,17 +109,17 @@ final class MemberEvents implements Stop {
 
     @Override
     public void removed(String why) {
+        removed.complete(null); // First, or a pending removal of this member would fail as stopped.
         synchronized (this) {
             markStopped("member " + self.value() + " was removed from the cluster");
             publish(new Event(Kind.REMOVED, RaftListener::onRemoved));
         }
-        removed.complete(null);
     }
 
     /** Ends the member's role and makes new requests fail. The first reason stays. */
     synchronized void markStopped(String reason) {
         if (stopReason == null) {
-            onNoLeader();
+            noLeader();
             stopReason = reason;
         }
     }

@@ -46,6 +46,11 @@ public final class RaftException extends RuntimeException {
         };
     }
 
+    /** Translates the reason for which a request with an effect has failed. */
+    static RaftException ofWrite(Reason reason) {
+        return reason.mayHaveBeenApplied() ? of(reason).asUnknown() : of(reason);
+    }
+
     /** Returns the same failure for a request that may have taken effect. */
     RaftException asUnknown() {
         return new RaftException(reason, String.valueOf(getMessage()), true);

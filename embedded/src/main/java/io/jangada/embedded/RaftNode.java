@@ -3,9 +3,14 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.node.Config;
+import io.jangada.node.FollowerStatus;
 import io.jangada.node.Node;
+import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionLimits;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -15,9 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * One member of a Raft cluster, which replicates commands to a {@link StateMachine} on every
@@ -46,6 +57,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param <R> the result type of the state machine
  */
 public final class RaftNode<R> implements AutoCloseable {
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
+    private static final long DRAIN_POLL_NANOS = 1_000_000;
+
     private final ServerId self;
     private final String cluster;
     private final DataDirectory directory;
@@ -54,6 +70,11 @@ public final class RaftNode<R> implements AutoCloseable {
     private final MemberEvents events;
     private final RequestGate gate;
     private final Node<R> node;
+    private final PeerUrls urls;
+    private final Duration requestTimeout;
+    private final long electionTimeoutNanos;
+    private final MembershipChanger changer;
+    private final TransferForwarder transfers;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -81,7 +102,14 @@ public final class RaftNode<R> implements AutoCloseable {
                         events,
                         member -> "",
                         settings.versions());
+        this.urls = settings.urls();
+        this.requestTimeout = Duration.ofNanos(config.requestTimeout());
+        this.electionTimeoutNanos = config.core().electionTimeoutMin();
+        this.changer = new MembershipChanger(node, transport, events, gate);
+        this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
+        transport.setRequestHandler(transfers::answer);
         settings.listeners().forEach(events::addListener);
+        node.addListener(events);
     }
 
     /**
@@ -104,6 +132,25 @@ public final class RaftNode<R> implements AutoCloseable {
         return reason;
     }
 
+    /** Like {@link #awaitReady(Duration)}, for at most one minute. */
+    public CompletableFuture<Void> awaitReady() {
+        return awaitReady(READY_TIMEOUT);
+    }
+
+    /**
+     * Completes once this member follows or is a leader, and has applied everything that the
+     * cluster had acknowledged before this call.
+     */
+    public CompletableFuture<Void> awaitReady(Duration timeout) {
+        Arguments.requireDuration("timeout", timeout);
+        return retry(timeout, () -> RetryLoop.readBarrier(node).thenAccept(index -> {}));
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> retry(
+            Duration timeout, Supplier<CompletableFuture<T>> attempt) {
+        return gate.submit(() -> RetryLoop.run(timeout, gate::stopped, loop -> attempt.get()));
+    }
+
     /**
      * Replicates a command and applies it on every member. The future completes when this member
      * has applied it, or at the latest after the request timeout.
@@ -113,7 +160,230 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public CompletableFuture<RaftOutcome<R>> propose(Bytes command) {
         Arguments.requireNonNull("command", command);
-        return gate.submitProposal(() -> node.propose(command).thenApply(RaftOutcome.Applied::of));
+        return gate.submitProposal(() -> node.propose(command).thenApply(NodeOutcomes::ofProposal));
+    }
+
+    /**
+     * Makes one attempt of a request in a session, for applications whose remote clients retry by
+     * themselves, at any member. Of all attempts with the same session and sequence number at most
+     * one runs the command, and the others get its result.
+     *
+     * <p><b>{@link RaftOutcome.Rejected} describes only this attempt.</b> If an earlier attempt's
+     * outcome was unknown, the request's outcome still is.
+     *
+     * @param id usually from the client's {@link io.jangada.node.session.RequestTracker}
+     * @param command the same bytes in every attempt
+     */
+    public CompletableFuture<RaftOutcome<R>> propose(RequestId id, Bytes command) {
+        Arguments.requireNonNull("id", id);
+        Arguments.requireNonNull("command", command);
+        return gate.submitProposal(() ->
+                node.propose(id, command)
+                        .thenApply(NodeOutcomes::appliedOrThrow)
+                        .exceptionally(NodeOutcomes::toOutcome));
+    }
+
+    /** Like {@link #openSession(Duration)}, with an idle timeout of one hour. */
+    public CompletableFuture<RaftSession<R>> openSession() {
+        return openSession(SESSION_IDLE_TIMEOUT);
+    }
+
+    /**
+     * Opens a session, in which commands are retried safely and applied exactly once. It needs a
+     * {@link StateMachine#resultCodec} and cluster version 2, and otherwise fails with {@link
+     * FailureReason#UNSUPPORTED}.
+     *
+     * @param idleTimeout how long the session stays open without a proposal, from 100 ms to 24
+     *     hours
+     */
+    public CompletableFuture<RaftSession<R>> openSession(Duration idleTimeout) {
+        Arguments.requireRange(
+                "idleTimeout in ms",
+                Arguments.requireDuration("idleTimeout", idleTimeout).toMillis(),
+                SessionLimits.IDLE_TIMEOUT_MIN.toMillis(),
+                SessionLimits.IDLE_TIMEOUT_MAX.toMillis());
+        Duration proposalTimeout = requestTimeout.multipliedBy(4);
+        return retry(
+                requestTimeout,
+                () ->
+                        node.openSession(idleTimeout)
+                                .thenApply(NodeOutcomes::sessionOf)
+                                .thenApply(
+                                        id -> new RaftSession<>(node, gate, id, proposalTimeout)));
+    }
+
+    /** Ends a session that any member has opened. Closing an unknown session succeeds. */
+    public CompletableFuture<Void> closeSession(SessionId id) {
+        Arguments.requireNonNull("id", id);
+        return gate.submit(() -> node.closeSession(id).thenAccept(NodeOutcomes::requireClosed));
+    }
+
+    /**
+     * Reads linearizably: {@code query} sees every command that any member had acknowledged before
+     * this call. A read writes nothing to the log, and can always be retried.
+     *
+     * <p>The apply thread runs the query between two commands, so the state machine needs no locks.
+     * The query must be short, must neither change the state nor wait for this member, and must not
+     * return an object that later commands modify. If it throws, the future fails with that
+     * exception.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
+        return read(ReadMode.READ_INDEX, query);
+    }
+
+    /**
+     * Like {@link #read(Supplier)}, in the given mode. {@link ReadMode#LEASE} saves the leader a
+     * round trip, but relies on bounded clock drift.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> read(
+            ReadMode mode, Supplier<T> query) {
+        Arguments.requireNonNull("mode", mode);
+        Arguments.requireNonNull("query", query);
+        return gate.submit(() -> node.read(mode, query).thenApply(NodeOutcomes::valueOf));
+    }
+
+    /**
+     * Like {@link #read(Supplier)}, but without asking the leader, so the state may be stale. Until
+     * one linearizable read has succeeded since the start it makes one, because the state could
+     * otherwise be empty.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> readLocal(Supplier<T> query) {
+        Arguments.requireNonNull("query", query);
+        return node.hasCaughtUp()
+                ? gate.submit(() -> node.query(query).thenApply(NodeOutcomes::valueOf))
+                : read(query);
+    }
+
+    /** Like {@link #awaitApplied(long, Duration)}, for at most the request timeout. */
+    public CompletableFuture<Long> awaitApplied(long index) {
+        return awaitApplied(index, requestTimeout);
+    }
+
+    /**
+     * Completes once this member has applied the log up to {@code index}, with an applied index
+     * that is at least as high. Together with {@link #readLocal}, it lets a client read its own
+     * write on another member.
+     */
+    public CompletableFuture<Long> awaitApplied(long index, Duration timeout) {
+        Arguments.requireRange("index", index, 0, Long.MAX_VALUE);
+        Arguments.requireDuration("timeout", timeout);
+        return gate.submit(
+                () -> node.awaitApplied(index, timeout).thenApply(NodeOutcomes::indexOf));
+    }
+
+    /** Like {@link #addMember(long, String, Duration)}, for at most one minute. */
+    public CompletableFuture<Membership> addMember(long id, String address) {
+        return addMember(id, address, PROMOTION_TIMEOUT);
+    }
+
+    /**
+     * Adds a member, and completes once it is a voter. Start the member with {@link
+     * RaftNodeBuilder#join}, before this call or while it is pending.
+     *
+     * <p>The member is a learner until it has caught up, so adding it never costs the majority.
+     * After a timeout it stays a learner, and is still promoted when it catches up. Calling this
+     * again waits again, and {@link #removeMember} gives up.
+     *
+     * @param id an id that the cluster has never had
+     * @param address {@code host:port}, at which the other members reach the new one
+     */
+    public CompletableFuture<Membership> addMember(long id, String address, Duration timeout) {
+        return change(new MembershipChange.Add(memberId(id), url(address), true), timeout);
+    }
+
+    /**
+     * Adds a member that receives the log and serves requests, but does not vote. It completes once
+     * the change is committed, whether or not the learner is running.
+     */
+    public CompletableFuture<Membership> addLearner(long id, String address) {
+        return change(new MembershipChange.Add(memberId(id), url(address), false), requestTimeout);
+    }
+
+    /** Like {@link #promoteLearner(long, Duration)}, for at most one minute. */
+    public CompletableFuture<Membership> promoteLearner(long id) {
+        return promoteLearner(id, PROMOTION_TIMEOUT);
+    }
+
+    /** Makes a learner a voter once it has caught up, as {@link #addMember} does. */
+    public CompletableFuture<Membership> promoteLearner(long id, Duration timeout) {
+        return change(new MembershipChange.Promote(memberId(id)), timeout);
+    }
+
+    /**
+     * Removes a voter or a learner, which may be the leader or this member. It fails without an
+     * effect unless a majority of the remaining voters is connected to this member.
+     */
+    public CompletableFuture<Membership> removeMember(long id) {
+        return change(new MembershipChange.Remove(memberId(id)), requestTimeout);
+    }
+
+    /**
+     * Changes the address at which the others reach a member. Stop that member first, and start it
+     * at the new address afterwards; the others must form a majority meanwhile.
+     */
+    public CompletableFuture<Membership> changeAddress(long id, String address) {
+        return change(new MembershipChange.Move(memberId(id), url(address)), requestTimeout);
+    }
+
+    /**
+     * Accepts a member again whose directory was wiped, rolled back or cloned; see {@link
+     * RaftStatus#refusedMembers}. The member votes again once it has caught up. One that has failed
+     * because its directory was wiped must be started again. It needs cluster version 2, and may
+     * take twice the request timeout.
+     */
+    public CompletableFuture<Membership> readmitMember(long id) {
+        ServerId member = memberId(id);
+        return gate.submit(() -> changer.readmit(member, requestTimeout));
+    }
+
+    private CompletableFuture<Membership> change(MembershipChange change, Duration timeout) {
+        Arguments.requireDuration("timeout", timeout);
+        return gate.submit(() -> changer.execute(change, timeout));
+    }
+
+    private static ServerId memberId(long id) {
+        return Arguments.requireId("id", id);
+    }
+
+    private String url(String address) {
+        return urls.toUrl("the address", PeerUrls.requirePeerAddress("address", address));
+    }
+
+    /** Returns the latest membership that this member knows to be committed. */
+    public Membership membership() {
+        return new Membership(events.committed());
+    }
+
+    /**
+     * Makes the leader hand over to the responsive voter with the longest log, and completes with
+     * the new leader's id.
+     */
+    public CompletableFuture<Long> transferLeadership() {
+        return gate.submit(() -> transfers.transfer(null));
+    }
+
+    /**
+     * Makes a voter the leader, and completes with its id. Proposals wait meanwhile, for at most
+     * two election timeouts if the voter does not respond.
+     */
+    public CompletableFuture<Long> transferLeadership(long to) {
+        ServerId target = Arguments.requireId("to", to);
+        return gate.submit(() -> transfers.transfer(target));
+    }
+
+    /**
+     * Writes a snapshot to this member's directory now and compacts its log, within ten minutes. It
+     * completes with the last index that the snapshot covers.
+     */
+    public CompletableFuture<Long> snapshot() {
+        return gate.submit(() -> node.saveSnapshot().thenApply(NodeOutcomes::snapshotIndexOf));
+    }
+
+    /** Returns the lag of every other member by its id, or an empty map unless this one leads. */
+    public SortedMap<Long, FollowerStatus> followers() {
+        SortedMap<Long, FollowerStatus> followers = new TreeMap<>();
+        node.followers().forEach(follower -> followers.put(follower.id().value(), follower));
+        return Collections.unmodifiableSortedMap(followers);
     }
 
     /**
@@ -150,9 +420,10 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Stops the member gracefully, and returns once its port and directory are free. A leader first
-     * hands over to another voter, which takes at most two election timeouts. Pending requests fail
-     * with {@link FailureReason#STOPPED}.
+     * Stops the member gracefully, and returns once its port and directory are free. It rejects new
+     * requests, and gives pending proposals one election timeout to complete. A leader then hands
+     * over to another voter, which takes at most two more. Whatever is still pending fails with
+     * {@link FailureReason#STOPPED}.
      *
      * <p>A callback or a listener may call this, but the state machine and a read's function must
      * not. It does not wait for callbacks.
@@ -169,6 +440,7 @@ public final class RaftNode<R> implements AutoCloseable {
         events.markStopped("member " + self.value() + " was closed");
         try (directory) {
             if (running) {
+                awaitPendingProposals();
                 node.stop();
             } else {
                 node.close();
@@ -178,6 +450,15 @@ public final class RaftNode<R> implements AutoCloseable {
         } finally {
             callbacks.shutdown();
             closed.complete(null);
+        }
+    }
+
+    private void awaitPendingProposals() {
+        long startNanos = System.nanoTime();
+        while (node.stats().proposalsPending() > 0
+                && System.nanoTime() - startNanos < electionTimeoutNanos
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
     }
 }

@@ -134,7 +134,7 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
-     * Makes this member join a running cluster, to which {@code RaftNode.addMember} adds it before
+     * Makes this member join a running cluster, to which {@link RaftNode#addMember} adds it before
      * or after the start. The first start on a directory asks one of the seeds for the cluster's
      * identity and members; later starts do not need them. It requires {@link #listen}.
      *
@@ -325,7 +325,7 @@ public final class RaftNodeBuilder<R> {
 
     /**
      * Recovers the directory, starts listening and returns. It does not wait for a leader; see
-     * {@code RaftNode.awaitReady}. If it throws, it has left no thread, port or lock behind.
+     * {@link RaftNode#awaitReady}. If it throws, it has left no thread, port or lock behind.
      *
      * @throws IllegalArgumentException if a setting is missing or contradicts another
      * @throws IllegalStateException if this builder has already started a member

@@ -1,7 +1,5 @@
 package io.jangada.embedded;
 
-import io.jangada.node.Outcome;
-import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -48,20 +46,7 @@ public sealed interface RaftOutcome<R> {
             this.repeated = repeated;
         }
 
-        static <R> RaftOutcome<R> of(Outcome<R> outcome) {
-            return switch (outcome) {
-                case Outcome.Applied<R> applied ->
-                        new Applied<>(applied.index(), applied.result(), null, false);
-                case Outcome.Refused<R>(Reason why) -> failed(why);
-            };
-        }
-
-        static <R> RaftOutcome<R> failed(Reason why) {
-            RaftException failure = RaftException.of(why);
-            return (why.mayHaveBeenApplied() ? failure.asUnknown() : failure).toOutcome();
-        }
-
-        /** Returns the command's log index, which {@code RaftNode.awaitApplied} takes. */
+        /** Returns the command's log index, which {@link RaftNode#awaitApplied} takes. */
         public long index() {
             return index;
         }

@@ -71,8 +71,8 @@ public final class RaftStatus {
     }
 
     /**
-     * Returns whether this member knows a leader, and a linearizable read or {@code
-     * RaftNode.awaitReady} has succeeded since its start. It suits a readiness probe.
+     * Returns whether this member knows a leader, and a linearizable read or {@link
+     * RaftNode#awaitReady} has succeeded since its start. It suits a readiness probe.
      */
     public boolean isReady() {
         return caughtUp && leader().isPresent();
@@ -85,7 +85,7 @@ public final class RaftStatus {
 
     /**
      * Returns the ids of the members whose data directory this member refuses, because it was
-     * wiped, rolled back or cloned. See {@code RaftNode.readmitMember}.
+     * wiped, rolled back or cloned. See {@link RaftNode#readmitMember}.
      */
     public List<Long> refusedMembers() {
         return refusedMembers;

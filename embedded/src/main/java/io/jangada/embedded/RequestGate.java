@@ -40,7 +40,8 @@ final class RequestGate {
     }
 
     /** Starts a request whose failure is an exception. */
-    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
+    <T extends @Nullable Object> CompletableFuture<T> submit(
+            Supplier<CompletableFuture<T>> request) {
         return submit(request, CompletableFuture::failedFuture);
     }
 
@@ -51,7 +52,7 @@ final class RequestGate {
                 request, refusal -> CompletableFuture.completedFuture(refusal.<R>toOutcome()));
     }
 
-    private <T> CompletableFuture<T> submit(
+    private <T extends @Nullable Object> CompletableFuture<T> submit(
             Supplier<CompletableFuture<T>> request,
             Function<RaftException, CompletableFuture<T>> refuse) {
         RaftException stopped = stopped();
@@ -79,7 +80,8 @@ final class RequestGate {
         return delivered;
     }
 
-    private <T> void deliver(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
+    private <T extends @Nullable Object> void deliver(
+            CompletableFuture<T> future, T value, @Nullable Throwable failure) {
         pending.decrementAndGet();
         if (failure == null) {
             future.complete(value);

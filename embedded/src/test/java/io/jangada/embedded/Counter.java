@@ -1,7 +1,10 @@
 package io.jangada.embedded;
 
 import io.jangada.node.StreamingStateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -24,6 +27,11 @@ class Counter implements StreamingStateMachine<Long> {
     @Override
     public Long apply(long index, Bytes command) {
         return sum += Long.parseLong(command.text());
+    }
+
+    @Override
+    public @Nullable ResultCodec<Long> resultCodec() {
+        return ResultCodec.ofLong();
     }
 
     @Override

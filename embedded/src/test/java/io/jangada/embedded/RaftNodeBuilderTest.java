@@ -88,14 +88,18 @@ class RaftNodeBuilderTest {
         assertRefused(() -> empty().directory(root).self(1).start(), "cluster is required");
         assertRefused(() -> empty().cluster("bank").self(1).start(), "directory is required");
         assertRefused(() -> empty().cluster("bank").directory(root).start(), "self is required");
-        assertRefused(() -> named().join("localhost:1").start(), "listen is required with join");
+        assertRefused(
+                () -> named().join("127.0.0.1:" + TestCluster.freePort()).start(),
+                "listen is required with join");
         assertRefused(() -> named().start(), "member or join is required");
     }
 
     @Test
     void contradictionIsNamed() {
         assertRefused(() -> valid().self(2).start(), "self is 2, but no member has that id");
-        assertRefused(() -> valid().join("localhost:1").start(), "member and join exclude");
+        assertRefused(
+                () -> valid().join("127.0.0.1:" + TestCluster.freePort()).start(),
+                "member and join exclude");
         assertRefused(() -> valid().plaintext().tls(root, root, root).start(), "tls and plaintext");
         assertRefused(
                 () -> valid().heartbeatInterval(Duration.ofMillis(334)).start(),

@@ -9,12 +9,8 @@ import io.jangada.node.Node;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,22 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Starts, failed starts and restarts of a single member. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
-class StartTest {
-    @TempDir Path root;
-    private TestCluster cluster;
-
-    @BeforeEach
-    void createCluster() {
-        cluster = new TestCluster(root);
-    }
-
-    @AfterEach
-    void closeCluster() {
-        cluster.close();
-    }
-
+class StartTest extends ClusterTestBase {
     private static void assertRefused(RaftNodeBuilder<Long> builder, String message) {
         assertThatIOException()
                 .isThrownBy(() -> builder.start().close())

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -135,6 +136,32 @@ final class TestCluster implements AutoCloseable {
                     return !(outcome.get() instanceof RaftOutcome.Rejected);
                 });
         return Objects.requireNonNull(outcome.get()).orElseThrow();
+    }
+
+    /** A linearizable read at a member, once it is ready. */
+    long sum(long id) {
+        node(id).awaitReady().join();
+        return node(id).read(counter(id)::sum).join();
+    }
+
+    /** Waits until a running member leads, and returns its id. */
+    long leader() {
+        AtomicLong leader = new AtomicLong();
+        await(
+                "a member leads",
+                () -> {
+                    running.values().stream()
+                            .filter(node -> node.status().isLeader())
+                            .forEach(node -> leader.set(node.id()));
+                    return leader.get() != 0;
+                });
+        return leader.get();
+    }
+
+    /** Stops a member without a handover, as a crash would. */
+    void crash(long id) {
+        node(id).node().close();
+        stop(id);
     }
 
     void stop(long id) {

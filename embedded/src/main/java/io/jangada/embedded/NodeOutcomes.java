@@ -1,0 +1,112 @@
+package io.jangada.embedded;
+
+import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.OpenSessionOutcome;
+import io.jangada.node.Outcome;
+import io.jangada.node.QueryOutcome;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.SaveSnapshotOutcome;
+import io.jangada.node.SessionOutcome;
+import io.jangada.node.session.SessionError;
+import io.jangada.node.session.SessionId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletionException;
+
+/** Translates the node's outcomes into values, {@link RaftOutcome}s and {@link RaftException}s. */
+final class NodeOutcomes {
+    private NodeOutcomes() {}
+
+    static <R> RaftOutcome<R> ofProposal(Outcome<R> outcome) {
+        return switch (outcome) {
+            case Outcome.Applied<R> applied ->
+                    new RaftOutcome.Applied<>(applied.index(), applied.result(), null, false);
+            case Outcome.Refused<R> refused -> RaftException.ofWrite(refused.why()).toOutcome();
+        };
+    }
+
+    static <R> RaftOutcome<R> appliedOrThrow(SessionOutcome<R> outcome) {
+        return switch (outcome) {
+            case SessionOutcome.Applied<R> applied ->
+                    new RaftOutcome.Applied<>(
+                            applied.index(), applied.result(), null, applied.repeated());
+            case SessionOutcome.ResponseUnavailable<R> applied ->
+                    new RaftOutcome.Applied<>(applied.index(), null, applied.summary(), true);
+            case SessionOutcome.Rejected<R> rejected -> throw failureOf(rejected.error());
+            case SessionOutcome.Failed<R> failed -> throw RaftException.ofWrite(failed.reason());
+        };
+    }
+
+    /** Turns the exception of a failed proposal back into an outcome. */
+    static <R> RaftOutcome<R> toOutcome(Throwable thrown) {
+        if (RequestGate.unwrap(thrown) instanceof RaftException failure) {
+            return failure.toOutcome();
+        }
+        throw new CompletionException(thrown);
+    }
+
+    private static RaftException failureOf(SessionError error) {
+        return switch (error) {
+            case EXPIRED ->
+                    new RaftException(
+                            FailureReason.SESSION_EXPIRED, "the session has expired or was closed");
+            case UNSUPPORTED ->
+                    new RaftException(
+                            FailureReason.UNSUPPORTED,
+                            "sessions need StateMachine.resultCodec() and cluster version 2, which"
+                                    + " a new cluster reaches once all its members have started");
+            case STALE_SEQUENCE ->
+                    new RaftException(
+                            FailureReason.INVALID,
+                            "the session has already declared this sequence number complete");
+            case COMMAND_MISMATCH ->
+                    new RaftException(
+                            FailureReason.INVALID,
+                            "the session has used this sequence number for another command");
+        };
+    }
+
+    static SessionId sessionOf(OpenSessionOutcome outcome) {
+        return switch (outcome) {
+            case OpenSessionOutcome.Opened(SessionId id) -> id;
+            case OpenSessionOutcome.Rejected(var error) -> throw failureOf(error);
+            case OpenSessionOutcome.Failed(var reason) -> throw RaftException.of(reason);
+        };
+    }
+
+    static void requireClosed(CloseSessionOutcome outcome) {
+        switch (outcome) {
+            case CloseSessionOutcome.Closed() -> {}
+            case CloseSessionOutcome.Rejected(var error) -> throw failureOf(error);
+            case CloseSessionOutcome.Failed(var reason) -> throw RaftException.ofWrite(reason);
+        }
+    }
+
+    static long indexOf(ReadOutcome outcome) {
+        return switch (outcome) {
+            case ReadOutcome.Ready(long index) -> index;
+            case ReadOutcome.Refused(var why) -> throw RaftException.of(why);
+        };
+    }
+
+    static <T extends @Nullable Object> T valueOf(QueryOutcome<T> outcome) {
+        return switch (outcome) {
+            case QueryOutcome.Answered<T> answered -> answered.value();
+            case QueryOutcome.Threw<T> threw -> throw new CompletionException(threw.cause());
+            case QueryOutcome.Refused<T> refused -> throw RaftException.of(refused.why());
+        };
+    }
+
+    static long snapshotIndexOf(SaveSnapshotOutcome outcome) {
+        return switch (outcome) {
+            case SaveSnapshotOutcome.Saved(long index) -> index;
+            case SaveSnapshotOutcome.UpToDate(long index) -> index;
+            case SaveSnapshotOutcome.Unsupported() ->
+                    throw new RaftException(
+                            FailureReason.UNSUPPORTED,
+                            "the state machine has no snapshots; implement StreamingStateMachine");
+            case SaveSnapshotOutcome.Refused(var why) -> throw RaftException.ofWrite(why);
+        };
+    }
+}

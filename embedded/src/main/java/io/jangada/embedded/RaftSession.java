@@ -1,0 +1,100 @@
+package io.jangada.embedded;
+
+import io.jangada.node.Node;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.RequestTracker;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionLimits;
+import io.jangada.raft.Bytes;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A client session on one member, whose proposals retry by themselves and are applied exactly once.
+ * Get one from {@link RaftNode#openSession}. It is thread-safe, and up to 1,024 of its proposals
+ * may be pending; those may be applied in any order.
+ *
+ * <p>A session that has been idle for its timeout expires. Its proposals then fail with {@link
+ * FailureReason#SESSION_EXPIRED}, and the application opens another.
+ *
+ * @param <R> the result type of the state machine
+ */
+public final class RaftSession<R> implements AutoCloseable {
+    private final Node<R> node;
+    private final RequestGate gate;
+    private final RequestTracker requests;
+    private final Duration defaultTimeout;
+    private volatile boolean closed;
+
+    RaftSession(Node<R> node, RequestGate gate, SessionId id, Duration defaultTimeout) {
+        this.node = node;
+        this.gate = gate;
+        this.requests = new RequestTracker(id);
+        this.defaultTimeout = defaultTimeout;
+    }
+
+    /**
+     * Returns the session's id. A remote client can use it with {@link RaftNode#propose(RequestId,
+     * Bytes)}, provided that this object then proposes nothing itself.
+     */
+    public SessionId id() {
+        return requests.session();
+    }
+
+    /** Like {@link #propose(Bytes, Duration)}, for four times the request timeout. */
+    public CompletableFuture<RaftOutcome<R>> propose(Bytes command) {
+        return propose(command, defaultTimeout);
+    }
+
+    /**
+     * Replicates a command, and retries through leader changes, lost connections and overload. The
+     * outcome is unknown only if the timeout passes, this member stops or the session ends after an
+     * attempt that may have been applied.
+     */
+    public CompletableFuture<RaftOutcome<R>> propose(Bytes command, Duration timeout) {
+        Arguments.requireNonNull("command", command);
+        Arguments.requireDuration("timeout", timeout);
+        return gate.submitProposal(() -> start(command, timeout));
+    }
+
+    private CompletableFuture<RaftOutcome<R>> start(Bytes command, Duration timeout) {
+        if (closed) {
+            return rejected(FailureReason.SESSION_EXPIRED, "the session was closed");
+        }
+        RequestId id = requests.tryBegin();
+        if (id == null) {
+            return rejected(
+                    FailureReason.BUSY,
+                    "the session's oldest pending proposal is %d requests behind"
+                            .formatted(SessionLimits.WINDOW));
+        }
+        CompletableFuture<RaftOutcome<R>> attempts =
+                RetryLoop.run(
+                        timeout,
+                        gate::stopped,
+                        loop -> {
+                            loop.beginWrite();
+                            return node.propose(id, command)
+                                    .thenApply(NodeOutcomes::appliedOrThrow);
+                        });
+        return attempts.exceptionally(NodeOutcomes::toOutcome)
+                .whenComplete((outcome, failure) -> requests.complete(id));
+    }
+
+    private CompletableFuture<RaftOutcome<R>> rejected(FailureReason reason, String message) {
+        return CompletableFuture.completedFuture(new RaftOutcome.Rejected<>(reason, message));
+    }
+
+    /**
+     * Ends the session without waiting for the cluster. Proposals that are still pending may fail.
+     * If the request is lost, the session expires.
+     */
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            var unused = node.closeSession(id());
+        }
+    }
+}

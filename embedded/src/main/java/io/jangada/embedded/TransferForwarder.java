@@ -1,0 +1,123 @@
+package io.jangada.embedded;
+
+import io.jangada.node.Node;
+import io.jangada.node.TransferOutcome;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
+import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Transfers leadership from any member, by asking the leader. A request names the leader's term, so
+ * a delayed or repeated one cannot depose the next leader. Thread-safe.
+ */
+final class TransferForwarder {
+    private static final byte TRANSFER = 1;
+    private static final int REQUEST_BYTES = 1 + 2 * Long.BYTES;
+
+    /** The response if the target did not take over. Any other makes the requester look again. */
+    private static final Bytes FAILED = Bytes.owned(new byte[] {1});
+
+    private static final Bytes ENDED = Bytes.owned(new byte[] {0});
+
+    private final Node<?> node;
+    private final GrpcTransport transport;
+    private final RequestGate gate;
+    private final Duration timeout;
+
+    TransferForwarder(Node<?> node, GrpcTransport transport, RequestGate gate, Duration timeout) {
+        this.node = node;
+        this.transport = transport;
+        this.gate = gate;
+        this.timeout = timeout;
+    }
+
+    /** Completes with the new leader's id. A null target means any other voter. */
+    CompletableFuture<Long> transfer(@Nullable ServerId to) {
+        AtomicReference<@Nullable ServerId> firstLeader = new AtomicReference<>();
+        return RetryLoop.run(
+                timeout,
+                gate::stopped,
+                loop ->
+                        RetryLoop.readBarrier(node)
+                                .thenCompose(index -> attempt(loop, to, firstLeader)));
+    }
+
+    private CompletableFuture<Long> attempt(
+            RetryLoop<Long> loop,
+            @Nullable ServerId to,
+            AtomicReference<@Nullable ServerId> firstLeader) {
+        Status status = node.status();
+        ServerId leader = status.leader();
+        if (leader == null) {
+            throw new RaftException(FailureReason.NO_LEADER, "no leader is known");
+        }
+        firstLeader.compareAndSet(null, leader);
+        if (to == null ? !leader.equals(firstLeader.get()) : leader.equals(to)) {
+            return CompletableFuture.completedFuture(leader.value());
+        }
+        checkTarget(node.members(), leader, to);
+        loop.beginWrite();
+        CompletableFuture<Boolean> failed = new CompletableFuture<>();
+        Consumer<@Nullable Bytes> onResponse = response -> failed.complete(FAILED.equals(response));
+        Bytes request = request(status.currentTerm(), to);
+        if (leader.equals(status.self())) {
+            answer(leader, request, onResponse);
+        } else {
+            transport.ask(leader, request, timeout, onResponse);
+        }
+        return failed.thenApply(forGood -> {
+            RaftException failure =
+                    new RaftException(
+                            FailureReason.TIMED_OUT,
+                            "member %d has not handed its leadership over to %s"
+                                    .formatted(
+                                            leader.value(),
+                                            to == null ? "another voter" : "member " + to.value()),
+                            true);
+            if (forGood) {
+                loop.fail(failure); // Every further attempt would hold up writes again.
+            }
+            throw failure;
+        });
+    }
+
+    private static void checkTarget(Members members, ServerId leader, @Nullable ServerId to) {
+        if (to == null && members.voters().size() == 1) {
+            throw MembershipChange.invalid(leader, "is the only voter");
+        }
+        if (to != null && !members.voters().contains(to)) {
+            throw MembershipChange.invalid(to, "is not a voter");
+        }
+    }
+
+    static Bytes request(long term, @Nullable ServerId to) {
+        ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES).put(TRANSFER).putLong(term);
+        return Bytes.owned(request.putLong(to == null ? 0 : to.value()).array());
+    }
+
+    /** Handles another member's request; see {@link io.jangada.transport.Answerer}. */
+    void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
+        if (request.size() != REQUEST_BYTES
+                || request.at(0) != TRANSFER
+                || request.buffer().getLong(1) != node.status().currentTerm()) {
+            callback.accept(null);
+            return;
+        }
+        long to = request.buffer().getLong(1 + Long.BYTES);
+        var unused =
+                node.transferLeadership(to == 0 ? null : new ServerId(to))
+                        .thenApply(outcome ->
+                                outcome instanceof TransferOutcome.Failed ? FAILED : ENDED)
+                        .thenAccept(callback);
+    }
+}

@@ -1,0 +1,49 @@
+package io.jangada.embedded;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Records each event as a line of text. */
+class RecordingListener implements RaftListener {
+    final List<String> events = new CopyOnWriteArrayList<>();
+
+    void record(String event) {
+        events.add(event);
+    }
+
+    void await(String start) {
+        TestCluster.await(start, () -> events.stream().anyMatch(event -> event.startsWith(start)));
+    }
+
+    @Override
+    public void onLeading(long term) {
+        record("leading");
+    }
+
+    @Override
+    public void onFollowing(long leader, long term) {
+        record("following " + leader);
+    }
+
+    @Override
+    public void onNoLeader() {
+        record("no leader");
+    }
+
+    @Override
+    public void onMembershipChanged(Membership membership) {
+        record("members " + membership.voters() + " " + membership.learners());
+    }
+
+    @Override
+    public void onRemoved() {
+        record("removed");
+    }
+
+    @Override
+    public void onFailed(String reason, @Nullable Throwable cause) {
+        record("failed " + reason);
+    }
+}

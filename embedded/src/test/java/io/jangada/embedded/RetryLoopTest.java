@@ -1,0 +1,59 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Reason;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RetryLoopTest {
+    private final RaftException expired =
+            new RaftException(FailureReason.SESSION_EXPIRED, "expired");
+
+    private static RaftException failureAfter(RaftException... attempts) {
+        Queue<RaftException> left = new ArrayDeque<>(List.of(attempts));
+        return TestCluster.failureOf(
+                RetryLoop.<Long>run(
+                        TestCluster.PATIENCE,
+                        () -> null,
+                        loop -> {
+                            loop.beginWrite();
+                            throw left.remove();
+                        }));
+    }
+
+    @Test
+    void refusalAfterUnknownAttemptIsUnknown() {
+        RaftException busy = RaftException.ofWrite(Reason.BUSY);
+        RaftException timedOut = RaftException.ofWrite(Reason.TIMED_OUT);
+
+        assertThat(failureAfter(busy, expired).<Long>toOutcome())
+                .isEqualTo(new RaftOutcome.Rejected<>(FailureReason.SESSION_EXPIRED, "expired"));
+        assertThat(failureAfter(timedOut, busy, expired).<Long>toOutcome())
+                .isEqualTo(new RaftOutcome.Unknown<>(FailureReason.SESSION_EXPIRED, "expired"));
+    }
+
+    @Test
+    void nothingIsSentAfterTheRequestWasReportedAsFailed() {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        AtomicBoolean sent = new AtomicBoolean();
+        CompletableFuture<Void> request =
+                RetryLoop.run(
+                        Duration.ofMillis(1),
+                        () -> null,
+                        loop -> read.thenRun(loop::beginWrite).thenRun(() -> sent.set(true)));
+
+        assertThat(TestCluster.failureOf(request).mayHaveTakenEffect()).isFalse();
+        read.complete(null);
+        assertThat(sent).isFalse();
+    }
+}
