@@ -5,7 +5,6 @@ module io.jangada.transport {
     requires transitive com.google.protobuf;
     requires io.grpc;
     requires io.grpc.netty.shaded;
-    requires io.grpc.protobuf;
     requires io.grpc.stub;
     requires static org.jspecify;
 

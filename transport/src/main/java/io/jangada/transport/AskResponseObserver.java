@@ -2,14 +2,17 @@ package io.jangada.transport;
 
 import io.grpc.stub.StreamObserver;
 import io.jangada.raft.Bytes;
-import io.jangada.transport.wire.Answer;
+import io.jangada.raft.Malformed;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/** Passes the response of a peer RPC to a callback, or null if the call fails. */
-final class AskResponseObserver implements StreamObserver<Answer> {
+/**
+ * Passes the response of a peer RPC to a callback, or null if the call fails or the response is
+ * malformed.
+ */
+final class AskResponseObserver implements StreamObserver<Bytes> {
     private final Consumer<@Nullable Bytes> callback;
     private @Nullable Bytes content;
 
@@ -18,8 +21,12 @@ final class AskResponseObserver implements StreamObserver<Answer> {
     }
 
     @Override
-    public void onNext(Answer answer) {
-        content = Bytes.owned(answer.getContent().toByteArray());
+    public void onNext(Bytes answer) {
+        try {
+            content = PeerMessages.decodeContent(answer);
+        } catch (Malformed malformed) {
+            content = null;
+        }
     }
 
     @Override

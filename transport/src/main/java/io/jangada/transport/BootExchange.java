@@ -1,7 +1,5 @@
 package io.jangada.transport;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-
 import io.grpc.Metadata;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.boot.Boot;
@@ -12,11 +10,9 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
 import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.node.boot.Ruling;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.wire.BootRuling;
-import io.jangada.transport.internal.wire.Boots;
-import io.jangada.transport.internal.wire.Hello;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,42 +49,40 @@ final class BootExchange {
         this.guard = guard;
     }
 
-    /** Returns a hello that has only this member's claim so far. */
-    Hello.Builder newHello() {
+    /** Returns this member's claim for its hello, or null if it has no guard. */
+    HelloHeader.@Nullable Boots ownBoots() {
         if (guard == null) {
-            return Hello.newBuilder();
+            return null;
         }
         BootClaim claim = guard.claim();
-        return Hello.newBuilder()
-                .setBoots(
-                        Boots.newBuilder()
-                                .setEpoch(claim.history().epoch())
-                                .addAllIds(claim.history().ids())
-                                .setReadmission(claim.readmission())
-                                .setRefused(claim.refused())
-                                .setEmptyLog(claim.emptyLog())
-                                .setSoleVoter(claim.soleVoter()));
+        return new HelloHeader.Boots(
+                claim.history().epoch(),
+                claim.history().ids(),
+                claim.readmission(),
+                claim.refused(),
+                claim.emptyLog(),
+                claim.soleVoter());
     }
 
     /** Returns the caller's claim, or null if there is none to judge. */
-    @Nullable BootClaim claimOf(Hello hello) throws Malformed {
-        if (guard == null || !hello.hasBoots()) {
+    @Nullable BootClaim claimOf(HelloHeader hello) throws Malformed {
+        HelloHeader.Boots boots = hello.boots();
+        if (guard == null || boots == null) {
             return null;
         }
-        Boots boots = hello.getBoots();
-        if (!isCounter(boots.getEpoch())
-                || !isCounter(boots.getReadmission())
-                || boots.getIdsCount() == 0
-                || boots.getIdsCount() > Math.min(BootHistory.BOOTS_MAX, boots.getEpoch())) {
+        if (!isCounter(boots.epoch())
+                || !isCounter(boots.readmission())
+                || boots.ids().isEmpty()
+                || boots.ids().size() > Math.min(BootHistory.BOOTS_MAX, boots.epoch())) {
             throw new Malformed("the hello has an invalid boot history");
         }
         return new BootClaim(
-                hello.getIncarnation(),
-                new BootHistory(boots.getEpoch(), boots.getIdsList()),
-                boots.getReadmission(),
-                boots.getRefused(),
-                boots.getEmptyLog(),
-                boots.getSoleVoter());
+                hello.incarnation(),
+                new BootHistory(boots.epoch(), boots.ids()),
+                boots.readmission(),
+                boots.refused(),
+                boots.emptyLog(),
+                boots.soleVoter());
     }
 
     private static boolean isCounter(long value) {
@@ -158,62 +152,76 @@ final class BootExchange {
         };
     }
 
-    /** Returns the trailers for a refusal, with the ruling if the caller has to act on it. */
+    /**
+     * Returns the trailers for a refusal, with the ruling if the caller has to act on it. The
+     * ruling is the message {@code BootRuling} of {@code handshake.proto}.
+     */
     static Metadata trailers(@Nullable Ruling ruling) {
-        BootRuling.Builder wire = BootRuling.newBuilder();
+        ProtoWriter wire = new ProtoWriter();
         Metadata trailers = new Metadata();
         if (ruling instanceof Ruling.Refused(var cause, long readmission, boolean byLeader)) {
-            wire.getRefusedBuilder()
-                    .setCause(CAUSES.indexOf(cause) + 1)
-                    .setReadmission(readmission)
-                    .setByLeader(byLeader);
+            wire.message(
+                    1,
+                    new ProtoWriter()
+                            .uint32(1, CAUSES.indexOf(cause) + 1)
+                            .uint64(2, readmission)
+                            .bool(3, byLeader)
+                            .toBytes());
         } else if (ruling instanceof Ruling.Readmitted(var readmission, var catchUp)) {
-            wire.getReadmittedBuilder()
-                    .setNumber(readmission.number())
-                    .setIncarnation(readmission.incarnation())
-                    .setBootEpoch(readmission.boot().epoch())
-                    .setBootId(readmission.boot().id())
-                    .setOtherIncarnation(readmission.otherIncarnation())
-                    .setCatchUpIndex(catchUp.index())
-                    .setCatchUpTerm(catchUp.term());
+            wire.message(
+                    2,
+                    new ProtoWriter()
+                            .uint64(1, readmission.number())
+                            .fixed64(2, readmission.incarnation())
+                            .uint64(3, readmission.boot().epoch())
+                            .fixed64(4, readmission.boot().id())
+                            .bool(5, readmission.otherIncarnation())
+                            .uint64(6, catchUp.index())
+                            .uint64(7, catchUp.term())
+                            .toBytes());
         } else {
             return trailers;
         }
-        trailers.put(RULING_TRAILER, wire.build().toByteArray());
+        trailers.put(RULING_TRAILER, wire.toBytes().toArray());
         return trailers;
     }
 
     /** Returns the ruling in {@code trailers}, or null if there is no valid one. */
     static @Nullable Ruling rulingOf(Metadata trailers) {
         byte[] bytes = trailers.get(RULING_TRAILER);
+        if (bytes == null) {
+            return null;
+        }
         try {
-            return bytes == null ? null : rulingOf(BootRuling.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException ignored) {
+            ProtoReader wire = new ProtoReader(Bytes.copyOf(bytes));
+            ProtoReader refused = wire.message(1);
+            ProtoReader readmitted = wire.message(2);
+            if (refused != null) {
+                return readmitted == null ? decodeRefused(refused) : null;
+            }
+            return readmitted == null ? null : decodeReadmitted(readmitted);
+        } catch (Malformed ignored) {
             return null;
         }
     }
 
-    private static @Nullable Ruling rulingOf(BootRuling wire) {
-        BootRuling.Refused refused = wire.getRefused();
-        if (refused.getCause() >= 1 && refused.getCause() <= CAUSES.size()) {
-            return new Ruling.Refused(
-                    CAUSES.get(refused.getCause() - 1),
-                    refused.getReadmission(),
-                    refused.getByLeader());
-        }
-        BootRuling.Readmitted one = wire.getReadmitted();
-        if (!wire.hasReadmitted()
-                || !isCounter(one.getNumber())
-                || !isCounter(one.getCatchUpIndex())
-                || !isCounter(one.getCatchUpTerm())) {
+    private static @Nullable Ruling decodeRefused(ProtoReader in) throws Malformed {
+        int cause = in.uint32(1);
+        return cause >= 1 && cause <= CAUSES.size()
+                ? new Ruling.Refused(CAUSES.get(cause - 1), in.uint64(2), in.bool(3))
+                : null;
+    }
+
+    private static @Nullable Ruling decodeReadmitted(ProtoReader in) throws Malformed {
+        long number = in.uint64(1);
+        long catchUpIndex = in.uint64(6);
+        long catchUpTerm = in.uint64(7);
+        if (!isCounter(number) || !isCounter(catchUpIndex) || !isCounter(catchUpTerm)) {
             return null;
         }
         return new Ruling.Readmitted(
                 new Readmission(
-                        one.getNumber(),
-                        one.getIncarnation(),
-                        new Boot(one.getBootEpoch(), one.getBootId()),
-                        one.getOtherIncarnation()),
-                new LogPosition(one.getCatchUpIndex(), one.getCatchUpTerm()));
+                        number, in.fixed64(2), new Boot(in.uint64(3), in.fixed64(4)), in.bool(5)),
+                new LogPosition(catchUpIndex, catchUpTerm));
     }
 }

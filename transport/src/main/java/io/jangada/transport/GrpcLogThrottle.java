@@ -31,7 +31,12 @@ final class GrpcLogThrottle {
     private GrpcLogThrottle() {}
 
     static void install() {
-        LOGGERS.forEach(logger -> logger.setFilter(GrpcLogThrottle::tryPass));
+        LOGGERS.forEach(logger -> logger.setFilter(line -> !isPeerThread() || tryPass(line)));
+    }
+
+    /** The application's own gRPC servers share the loggers, and their lines pass unchanged. */
+    private static boolean isPeerThread() {
+        return Thread.currentThread().getName().startsWith(GrpcSockets.THREAD_NAME);
     }
 
     static boolean tryPass(LogRecord line) {

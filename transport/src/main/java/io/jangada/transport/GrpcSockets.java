@@ -6,20 +6,19 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -32,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.Iterator;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,11 +39,14 @@ import java.util.concurrent.TimeUnit;
  * sockets.
  */
 final class GrpcSockets {
+    /** The prefix of the event loops' names. */
+    static final String THREAD_NAME = "jangada-peer";
+
     /**
      * NIO is the fallback. It wakes its selector twice for each external wake-up, which doubles the
      * iterations of an idle event loop.
      */
-    private static final boolean EPOLL = Epoll.isAvailable();
+    private static final boolean EPOLL = NettyPlatform.isEpollAvailable();
 
     private static final int EVENT_LOOP_COUNT = ConnectionType.values().length;
     private static final int WINDOW_BYTES = 4 << 20;
@@ -60,11 +63,14 @@ final class GrpcSockets {
      * Creates the event loops for all of a member's connections. There is one for each connection
      * type, so that writing a snapshot chunk does not delay other frames.
      */
+    @SuppressWarnings("deprecation") // Older versions of gRPC lack the replacement.
     static EventLoopGroup newEventLoops() {
-        return new MultiThreadIoEventLoopGroup(
-                EVENT_LOOP_COUNT,
-                new DefaultThreadFactory("jangada-peer", true),
-                EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        ThreadFactory threads = new DefaultThreadFactory(THREAD_NAME, true);
+        if (EPOLL) {
+            // A conditional expression would link to a superclass that older versions lack.
+            return new EpollEventLoopGroup(EVENT_LOOP_COUNT, threads);
+        }
+        return new NioEventLoopGroup(EVENT_LOOP_COUNT, threads);
     }
 
     static ServerBuilder<?> serverBuilder(TransportSettings settings, EventLoopGroup loops) {
@@ -123,7 +129,7 @@ final class GrpcSockets {
             listener =
                     EPOLL
                             ? new EpollServerDomainSocketChannel()
-                            : new NioServerDomainSocketChannel();
+                            : NioUnixSockets.newServerChannel();
         }
         ChannelPipeline unused = listener.pipeline().addLast(limiter);
         return listener;
@@ -184,11 +190,22 @@ final class GrpcSockets {
                         .channelType(
                                 EPOLL
                                         ? EpollDomainSocketChannel.class
-                                        : NioDomainSocketChannel.class,
+                                        : NioUnixSockets.channelType(),
                                 socket.getClass());
         // Null removes the TCP options that gRPC sets, of which Netty would warn.
         return builder.withOption(ChannelOption.SO_KEEPALIVE, null)
                 .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null);
+    }
+
+    /** A class of its own, so that TCP works with a version of gRPC that lacks these channels. */
+    private static final class NioUnixSockets {
+        static ServerChannel newServerChannel() {
+            return new NioServerDomainSocketChannel();
+        }
+
+        static Class<? extends Channel> channelType() {
+            return NioDomainSocketChannel.class;
+        }
     }
 
     /** For a Unix domain socket outside a transport; gRPC's shared threads serve only TCP. */

@@ -84,7 +84,8 @@ public final class GrpcTransport implements Transport {
      * Starts listening and connects to every peer.
      *
      * @throws UncheckedIOException if a listen address cannot be bound; the message names it
-     * @throws IllegalStateException if the transport was already started
+     * @throws IllegalStateException if the transport was already started, or if the application's
+     *     gRPC libraries are too old or do not fit together
      */
     @Override
     public synchronized void start(Receiver receiver) {
@@ -103,15 +104,7 @@ public final class GrpcTransport implements Transport {
                         warnings,
                         (from, request, callback) ->
                                 requestHandler.answer(from, request, callback));
-        Server listener =
-                GrpcSockets.serverBuilder(settings, loops).addService(inbound.definition()).build();
-        try {
-            listener.start();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(
-                    "cannot listen for peers on " + settings.listen(), failure);
-        }
-        server = listener;
+        server = listen(inbound);
         EnumMap<ConnectionType, ConnectionGroup> all = new EnumMap<>(ConnectionType.class);
         for (ConnectionType type : ConnectionType.values()) {
             all.put(type, newGroup(type, receiver));
@@ -121,6 +114,24 @@ public final class GrpcTransport implements Transport {
             groups = all;
         }
         updateConnections();
+    }
+
+    private Server listen(PeerService inbound) {
+        try {
+            // This channel never connects. It shows here, and not later on an event loop, whether
+            // gRPC's client side links.
+            Address own = settings.listen().getFirst();
+            GrpcSockets.peerChannelBuilder(settings, own, loops.next()).build().shutdownNow();
+            return GrpcSockets.serverBuilder(settings, loops)
+                    .addService(inbound.definition())
+                    .build()
+                    .start();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(
+                    "cannot listen for peers on " + settings.listen(), failure);
+        } catch (LinkageError failure) {
+            throw GrpcVersions.incompatible(failure);
+        }
     }
 
     private ConnectionGroup newGroup(ConnectionType type, Receiver receiver) {

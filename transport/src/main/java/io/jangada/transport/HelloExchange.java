@@ -1,8 +1,5 @@
 package io.jangada.transport;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
-
 import io.grpc.Metadata;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.PeerHandshake;
@@ -12,12 +9,10 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
-import io.jangada.raft.Codec;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.wire.Hello;
-import io.jangada.transport.wire.MembersReply;
 
 import org.jspecify.annotations.Nullable;
 
@@ -123,34 +118,32 @@ final class HelloExchange {
 
     /** Builds the headers with this member's hello for a call to {@code peer}. */
     Metadata helloHeaders(ServerId peer, ConnectionType type, long electionTimeoutMillis) {
-        Hello hello =
-                boots.newHello()
-                        .setProtocolVersion(PeerProtocol.PROTOCOL_VERSION)
-                        .setClusterId(settings.clusterId())
-                        .setFrom(settings.self().value())
-                        .setTo(peer.value())
-                        .setIncarnation(settings.incarnation())
-                        .setInitialCluster(settings.initialCluster())
-                        .setLane(type.code())
-                        .setBelongs(peers.memberAtIndex() + 1)
-                        .addAllPeerUrls(peers.ownUrls())
-                        .setElectionTimeoutMillis(electionTimeoutMillis)
-                        .build();
-        Metadata headers = new Metadata();
         Receiver own = member;
-        headers.put(
-                HELLO_HEADER,
-                (own == null ? hello : HelloVersions.advertise(hello, own)).toByteArray());
+        HelloHeader.Versions versions =
+                own == null ? HelloHeader.Versions.ABSENT : HelloVersions.advertise(own);
+        HelloHeader hello =
+                new HelloHeader(
+                        HelloVersions.protocolVersion(versions),
+                        settings.clusterId(),
+                        settings.self().value(),
+                        peer.value(),
+                        settings.incarnation(),
+                        settings.initialCluster(),
+                        type.code(),
+                        peers.memberAtIndex() + 1,
+                        peers.ownUrls(),
+                        electionTimeoutMillis,
+                        versions,
+                        boots.ownBoots());
+        Metadata headers = new Metadata();
+        headers.put(HELLO_HEADER, hello.encode());
         return headers;
     }
 
     /** Builds the response that tells a joining server about the cluster. */
-    MembersReply membersReply(Members committed) {
-        return MembersReply.newBuilder()
-                .setClusterId(settings.clusterId())
-                .setInitialCluster(settings.initialCluster())
-                .setMembers(UnsafeByteOperations.unsafeWrap(Codec.encode(committed).buffer()))
-                .build();
+    Bytes membersReply(Members committed) {
+        return PeerMessages.encodeMembersReply(
+                settings.clusterId(), settings.initialCluster(), committed);
     }
 
     /**
@@ -165,18 +158,18 @@ final class HelloExchange {
             return new Refused("the call has no hello header");
         }
         try {
-            return verify(Hello.parseFrom(bytes), certificate);
-        } catch (InvalidProtocolBufferException ignored) {
+            return verify(HelloHeader.decode(bytes), certificate);
+        } catch (Malformed ignored) {
             return new Refused("the hello header cannot be parsed");
         }
     }
 
-    private synchronized Verdict verify(Hello hello, @Nullable X509Certificate certificate) {
+    private synchronized Verdict verify(HelloHeader hello, @Nullable X509Certificate certificate) {
         String mismatch = findMismatch(hello);
         if (mismatch != null) {
             return new Refused(mismatch);
         }
-        ServerId from = new ServerId(hello.getFrom());
+        ServerId from = new ServerId(hello.from());
         List<Address> configured = peers.configuredAddresses(from);
         boolean verified =
                 !configured.isEmpty()
@@ -191,9 +184,9 @@ final class HelloExchange {
                             + from
                             + " is reached");
         }
-        ConnectionType type = ConnectionType.ofCode(hello.getLane());
+        ConnectionType type = ConnectionType.ofCode(hello.lane());
         if (type == null) {
-            return new Refused("connection type " + hello.getLane() + " is unknown");
+            return new Refused("connection type " + hello.lane() + " is unknown");
         }
         BootClaim claim;
         try {
@@ -204,8 +197,7 @@ final class HelloExchange {
         long knownIncarnation = incarnations.known(from);
         PeerHandshake handshake = peers.handshake();
         PeerHandshake.Verdict verdict =
-                handshake.judge(
-                        from, hello.getIncarnation(), hello.getBelongs() - 1, knownIncarnation);
+                handshake.judge(from, hello.incarnation(), hello.belongs() - 1, knownIncarnation);
         if (verdict == PeerHandshake.Verdict.REMOVED || isKnownRemoved(from)) {
             return new Refused(HandshakeErrors.removed(from, handshake.commitIndex()), true);
         }
@@ -214,10 +206,9 @@ final class HelloExchange {
             // The peer lost its vote and its log with its disk, so it could break Raft's
             // guarantees.
             return new Refused(
-                    HandshakeErrors.otherIncarnation(
-                            from, knownIncarnation, hello.getIncarnation()));
+                    HandshakeErrors.otherIncarnation(from, knownIncarnation, hello.incarnation()));
         }
-        VersionSupport versions = HelloVersions.support(hello);
+        VersionSupport versions = HelloVersions.support(hello.versions());
         if (versions == null) {
             return new Refused("the hello has an invalid release name or invalid cluster versions");
         }
@@ -228,19 +219,19 @@ final class HelloExchange {
         Ruling ruling = boots.judge(from, claim, knownIncarnation, verified);
         if (!(ruling instanceof Ruling.Accepted)) {
             return new Refused(
-                    BootExchange.describe(from, ruling, knownIncarnation, hello.getIncarnation()),
+                    BootExchange.describe(from, ruling, knownIncarnation, hello.incarnation()),
                     false,
                     ruling);
         }
         Accepted accepted =
-                new Accepted(from, type, hello.getElectionTimeoutMillis(), versions, claim);
+                new Accepted(from, type, hello.electionTimeoutMillis(), versions, claim);
         if (!verified) {
             return acceptProvisionally(accepted, hello, configured, certificate);
         }
-        if (knownIncarnation != hello.getIncarnation()) {
-            incarnations.remember(from, hello.getIncarnation());
+        if (knownIncarnation != hello.incarnation()) {
+            incarnations.remember(from, hello.incarnation());
         }
-        peers.recordVerified(from, hello.getPeerUrlsList());
+        peers.recordVerified(from, hello.peerUrls());
         return accepted;
     }
 
@@ -252,13 +243,13 @@ final class HelloExchange {
 
     /** An unverified caller's cluster version does not count, because it could stop this member. */
     private @Nullable String findVersionMismatch(
-            Hello hello, VersionSupport versions, boolean verified) {
+            HelloHeader hello, VersionSupport versions, boolean verified) {
         Receiver own = member;
-        int applied = verified ? hello.getClusterVersion() : ClusterVersion.INITIAL;
+        int applied = verified ? hello.versions().clusterVersion() : ClusterVersion.INITIAL;
         return own == null
                 ? null
                 : VersionHandshake.check(
-                        settings.self(), own, new ServerId(hello.getFrom()), versions, applied);
+                        settings.self(), own, new ServerId(hello.from()), versions, applied);
     }
 
     /**
@@ -270,8 +261,8 @@ final class HelloExchange {
      * never if another member uses that host.
      */
     private boolean isAdvertisedAddressCredible(
-            X509Certificate certificate, ServerId from, Hello hello) {
-        List<Address> advertised = Addresses.parseAll(hello.getPeerUrlsList());
+            X509Certificate certificate, ServerId from, HelloHeader hello) {
+        List<Address> advertised = Addresses.parseAll(hello.peerUrls());
         if (!peers.isMember(from)) {
             return coversAny(certificate, advertised);
         }
@@ -341,57 +332,57 @@ final class HelloExchange {
      */
     private Verdict acceptProvisionally(
             Accepted accepted,
-            Hello hello,
+            HelloHeader hello,
             List<Address> configured,
             @Nullable X509Certificate certificate) {
         List<String> urls =
-                hello.getPeerUrlsList().stream()
+                hello.peerUrls().stream()
                         .filter(url ->
                                 certificate == null
                                         || coversAny(certificate, Addresses.parseAll(List.of(url))))
                         .toList();
         return urls.isEmpty()
                 ? new Refused(describeUnknownMember(hello))
-                : new Provisional(accepted, urls, hello.getBelongs(), configured);
+                : new Provisional(accepted, urls, hello.belongs(), configured);
     }
 
-    private String describeUnknownMember(Hello hello) {
+    private String describeUnknownMember(HelloHeader hello) {
         return "member id is unknown: this member knows "
                 + peers.configuredIds().stream()
                         .map(ServerId::toString)
                         .collect(Collectors.joining(", "))
                 + ", the peer says "
-                + Long.toHexString(hello.getFrom());
+                + Long.toHexString(hello.from());
     }
 
     /** Describes why the hello does not fit this member and cluster, or returns null if it does. */
-    private @Nullable String findMismatch(Hello hello) {
+    private @Nullable String findMismatch(HelloHeader hello) {
         if (!HelloVersions.hasKnownProtocol(hello)) {
             return describeMismatch(
                     "protocol version",
                     PeerProtocol.PROTOCOL_VERSION + "",
-                    Integer.toUnsignedString(hello.getProtocolVersion()));
+                    Integer.toUnsignedString(hello.protocolVersion()));
         }
-        if (hello.getClusterId() != settings.clusterId()) {
+        if (hello.clusterId() != settings.clusterId()) {
             return describeMismatch(
                     "cluster id",
                     Long.toHexString(settings.clusterId()),
-                    Long.toHexString(hello.getClusterId()));
+                    Long.toHexString(hello.clusterId()));
         }
-        if (!hello.getInitialCluster().equals(settings.initialCluster())) {
+        if (!hello.initialCluster().equals(settings.initialCluster())) {
             return describeMismatch(
-                    "initial cluster", settings.initialCluster(), hello.getInitialCluster());
+                    "initial cluster", settings.initialCluster(), hello.initialCluster());
         }
-        if (hello.getTo() != settings.self().value()) {
+        if (hello.to() != settings.self().value()) {
             return "member id differs: this member is "
                     + settings.self()
                     + ", the peer looks for "
-                    + Long.toHexString(hello.getTo());
+                    + Long.toHexString(hello.to());
         }
-        if (hello.getFrom() == 0) {
+        if (hello.from() == 0) {
             return describeUnknownMember(hello);
         }
-        return hello.getIncarnation() == 0 ? "the hello has no incarnation" : null;
+        return hello.incarnation() == 0 ? "the hello has no incarnation" : null;
     }
 
     private static String describeMismatch(String field, String ours, String theirs) {

@@ -3,7 +3,6 @@ package io.jangada.transport;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.VersionSupport;
-import io.jangada.transport.internal.wire.Hello;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,45 +16,43 @@ final class HelloVersions {
 
     private HelloVersions() {}
 
-    /** Returns {@code hello} with the versions of the member behind {@code receiver}. */
-    static Hello advertise(Hello hello, Receiver receiver) {
+    /** Returns the versions of the member behind {@code receiver}. */
+    static HelloHeader.Versions advertise(Receiver receiver) {
         VersionSupport support = receiver.versionSupport();
-        int clusterVersion = receiver.clusterVersion();
-        return hello.toBuilder()
-                .setProtocolVersion(
-                        clusterVersion == ClusterVersion.INITIAL
-                                ? PeerProtocol.PROTOCOL_VERSION
-                                : RAISED_PROTOCOL_VERSION)
-                .setRelease(support.release())
-                .setLowestClusterVersion(support.lowest())
-                .setHighestClusterVersion(support.highest())
-                .setAllowedClusterVersion(support.allowed())
-                .setClusterVersion(clusterVersion)
-                .build();
+        return new HelloHeader.Versions(
+                support.release(),
+                support.lowest(),
+                support.highest(),
+                support.allowed(),
+                receiver.clusterVersion());
+    }
+
+    /** Returns the protocol version of a hello with these versions. */
+    static int protocolVersion(HelloHeader.Versions versions) {
+        return versions.clusterVersion() > ClusterVersion.INITIAL
+                ? RAISED_PROTOCOL_VERSION
+                : PeerProtocol.PROTOCOL_VERSION;
     }
 
     /** Whether the hello is of a protocol that this release speaks. */
-    static boolean hasKnownProtocol(Hello hello) {
-        return hello.getProtocolVersion() == PeerProtocol.PROTOCOL_VERSION
-                || (hello.getProtocolVersion() == RAISED_PROTOCOL_VERSION
-                        && hello.getClusterVersion() > ClusterVersion.INITIAL);
+    static boolean hasKnownProtocol(HelloHeader hello) {
+        return hello.protocolVersion() == PeerProtocol.PROTOCOL_VERSION
+                || (hello.protocolVersion() == RAISED_PROTOCOL_VERSION
+                        && hello.versions().clusterVersion() > ClusterVersion.INITIAL);
     }
 
     /** Returns what the sender supports, or null if the fields are invalid. */
-    static @Nullable VersionSupport support(Hello hello) {
-        if (hello.getHighestClusterVersion() == 0 && hello.getClusterVersion() == 0) {
+    static @Nullable VersionSupport support(HelloHeader.Versions sent) {
+        if (sent.highest() == 0 && sent.clusterVersion() == 0) {
             return VersionSupport.UNADVERTISED;
         }
-        if (hello.getClusterVersion() < ClusterVersion.INITIAL
-                || hello.getClusterVersion() > hello.getHighestClusterVersion()) {
+        if (sent.clusterVersion() < ClusterVersion.INITIAL
+                || sent.clusterVersion() > sent.highest()) {
             return null;
         }
         try {
             return new VersionSupport(
-                    hello.getRelease(),
-                    hello.getLowestClusterVersion(),
-                    hello.getHighestClusterVersion(),
-                    hello.getAllowedClusterVersion());
+                    sent.release(), sent.lowest(), sent.highest(), sent.allowed());
         } catch (IllegalArgumentException ignored) {
             return null;
         }

@@ -3,7 +3,6 @@ package io.jangada.transport;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +22,9 @@ final class HostResolver extends NameResolver {
 
     /** The channel's target. The factory holds the address, so the target need not spell it. */
     static final String TARGET = SCHEME + ":///peer";
+
+    /** How gRPC describes the failure of a call when the host has no address. */
+    private static final String NO_ADDRESS = "NameResolver returned no usable address";
 
     private final Address address;
     private final Args args;
@@ -46,31 +48,41 @@ final class HostResolver extends NameResolver {
         };
     }
 
+    /** Whether a call failed because the lookup found no address. */
+    static boolean isUnknownHost(Status status) {
+        return String.valueOf(status.getDescription()).startsWith(NO_ADDRESS);
+    }
+
+    static String describeUnknownHost(Address address) {
+        return "Unable to resolve host " + address.host();
+    }
+
     @Override
     public String getServiceAuthority() {
         return address.authority();
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Older versions of gRPC lack the replacements.
     public void start(Listener2 listener) {
         Objects.requireNonNull(args.getOffloadExecutor())
-                .execute(() -> {
-                    ResolutionResult result =
-                            ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build();
-                    args.getSynchronizationContext().execute(() -> listener.onResult2(result));
-                });
+                .execute(() ->
+                        listener.onResult(
+                                ResolutionResult.newBuilder().setAddresses(lookUp()).build()));
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+    /**
+     * Returns no address for an unknown host, which is usual while a peer's container is not up.
+     * For an error, gRPC would log a warning at every attempt.
+     */
+    private List<EquivalentAddressGroup> lookUp() {
         int port = address.socket().getPort();
         try {
-            return StatusOr.fromValue(
-                    Arrays.stream(InetAddress.getAllByName(address.host()))
-                            .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, port)))
-                            .toList());
+            return Arrays.stream(InetAddress.getAllByName(address.host()))
+                    .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, port)))
+                    .toList();
         } catch (UnknownHostException unknown) {
-            return StatusOr.fromStatus(
-                    Status.UNAVAILABLE.withDescription("Unable to resolve host " + address.host()));
+            return List.of();
         }
     }
 

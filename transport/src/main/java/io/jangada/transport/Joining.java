@@ -5,11 +5,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
-import io.jangada.transport.wire.MembersReply;
-import io.jangada.transport.wire.MembersRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +30,19 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
      * @param tls the TLS configuration; required if the address uses TLS
      * @throws IOException if the member is unreachable, declines, does not respond within {@code
      *     timeout}, or sends a malformed response
+     * @throws IllegalStateException if the application's gRPC libraries are too old or do not fit
+     *     together
      */
     public static Joining fetch(Address address, @Nullable PeerTls tls, Duration timeout)
+            throws IOException {
+        try {
+            return call(address, tls, timeout);
+        } catch (LinkageError failure) {
+            throw GrpcVersions.incompatible(failure);
+        }
+    }
+
+    private static Joining call(Address address, @Nullable PeerTls tls, Duration timeout)
             throws IOException {
         ManagedChannel channel =
                 GrpcSockets.channelBuilder(address, tls)
@@ -42,15 +50,19 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
                         .proxyDetector(ignored -> null)
                         .build();
         try {
-            return of(
+            return PeerMessages.decodeMembersReply(
                     ClientCalls.blockingUnaryCall(
                             channel,
                             PeerProtocol.MEMBERS,
                             CallOptions.DEFAULT.withDeadlineAfter(
                                     timeout.toMillis(), TimeUnit.MILLISECONDS),
-                            MembersRequest.getDefaultInstance()));
+                            Bytes.EMPTY));
         } catch (StatusRuntimeException failed) {
-            throw new IOException(RateLimitedLog.sanitize(failed.getMessage() + ""), failed);
+            String reason =
+                    HostResolver.isUnknownHost(failed.getStatus())
+                            ? "UNAVAILABLE: " + HostResolver.describeUnknownHost(address)
+                            : String.valueOf(failed.getMessage());
+            throw new IOException(RateLimitedLog.sanitize(reason), failed);
         } catch (Malformed malformed) {
             throw new IOException(
                     "the member's response is malformed: " + malformed.what(), malformed);
@@ -66,11 +78,5 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
     public static Joining ask(Address address, @Nullable PeerTls tls, Duration timeout)
             throws IOException {
         return fetch(address, tls, timeout);
-    }
-
-    private static Joining of(MembersReply reply) throws Malformed {
-        Members members = Codec.decodeMembers(Bytes.copyOf(reply.getMembers().toByteArray()));
-        return new Joining(
-                reply.getClusterId(), reply.getInitialCluster(), members, Addresses.of(members));
     }
 }

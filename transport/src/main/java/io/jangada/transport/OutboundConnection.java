@@ -1,7 +1,5 @@
 package io.jangada.transport;
 
-import com.google.protobuf.UnsafeByteOperations;
-
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -17,7 +15,6 @@ import io.jangada.node.Transport.Receiver;
 import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.wire.Question;
 
 import org.jspecify.annotations.Nullable;
 
@@ -346,7 +343,10 @@ final class OutboundConnection {
     }
 
     private void logFailure(Attempt current, Status status) {
-        String reason = RateLimitedLog.sanitize(String.valueOf(status.getDescription()));
+        String reason =
+                HostResolver.isUnknownHost(status)
+                        ? HostResolver.describeUnknownHost(current.address)
+                        : RateLimitedLog.sanitize(String.valueOf(status.getDescription()));
         String where = peer + " at " + current + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {
             // gRPC has swallowed the error. Logging it as the cause makes a server stop.
@@ -354,6 +354,8 @@ final class OutboundConnection {
                     Level.ERROR,
                     "out of memory on the connection to peer " + where + reason,
                     status.getCause());
+        } else if (status.getCause() instanceof LinkageError unlinked) {
+            warnings.warn(GrpcVersions.describe(unlinked));
         } else if (refused) {
             LOG.log(Level.WARNING, "refused by peer " + where + HandshakeErrors.forRefused(reason));
         } else if (current.accepted) {
@@ -416,13 +418,9 @@ final class OutboundConnection {
                     CallOptions.DEFAULT
                             .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                             .withMaxInboundMessageSize(limits.messageBytesMax());
-            Question message =
-                    Question.newBuilder()
-                            .setContent(UnsafeByteOperations.unsafeWrap(request.buffer()))
-                            .build();
             ClientCalls.asyncUnaryCall(
                     withHello.newCall(PeerProtocol.ASK, options),
-                    message,
+                    PeerMessages.encodeContent(request),
                     new AskResponseObserver(callback));
         }
 

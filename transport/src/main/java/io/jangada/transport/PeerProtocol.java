@@ -1,11 +1,7 @@
 package io.jangada.transport;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
-import io.jangada.transport.wire.Answer;
-import io.jangada.transport.wire.MembersReply;
-import io.jangada.transport.wire.MembersRequest;
-import io.jangada.transport.wire.Question;
+import io.jangada.raft.Bytes;
 
 /**
  * The constants and gRPC method descriptors of the peer protocol. {@code transport/DESIGN.md}
@@ -43,23 +39,18 @@ final class PeerProtocol {
                     .build();
 
     /** Returns the cluster's configuration to a joining server, which does not know its id yet. */
-    static final MethodDescriptor<MembersRequest, MembersReply> MEMBERS =
-            MethodDescriptor.<MembersRequest, MembersReply>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Members"))
-                    .setRequestMarshaller(
-                            ProtoUtils.marshaller(MembersRequest.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(MembersReply.getDefaultInstance()))
-                    .build();
+    static final MethodDescriptor<Bytes, Bytes> MEMBERS = unary("Members");
 
     /** An RPC outside the Raft protocol, sent on the {@link ConnectionType#CONTROL} connection. */
-    static final MethodDescriptor<Question, Answer> ASK =
-            MethodDescriptor.<Question, Answer>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Ask"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(Question.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(Answer.getDefaultInstance()))
-                    .build();
+    static final MethodDescriptor<Bytes, Bytes> ASK = unary("Ask");
 
     private PeerProtocol() {}
+
+    /** {@link PeerMessages} encodes and decodes the messages. */
+    private static MethodDescriptor<Bytes, Bytes> unary(String name) {
+        return MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
+                .build();
+    }
 }

@@ -1,8 +1,5 @@
 package io.jangada.transport;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -20,10 +17,6 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.wire.Answer;
-import io.jangada.transport.wire.MembersReply;
-import io.jangada.transport.wire.MembersRequest;
-import io.jangada.transport.wire.Question;
 
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +86,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
     }
 
     /** Returns the committed configuration to a server that wants to join. */
-    private void handleMembers(MembersRequest request, StreamObserver<MembersReply> out) {
+    private void handleMembers(Bytes request, StreamObserver<Bytes> out) {
         Members committed = peers.committed();
         if (committed == null || committed.all().isEmpty()) {
             out.onError(
@@ -115,13 +108,13 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         out.onCompleted();
     }
 
-    private ServerCall.Listener<Question> startAskCall(
-            ServerCall<Question, Answer> call, Metadata headers) {
+    private ServerCall.Listener<Bytes> startAskCall(
+            ServerCall<Bytes, Bytes> call, Metadata headers) {
         if (!closed
                 && helloExchange.verify(headers, peerCertificate(call))
                         instanceof HelloExchange.Accepted hello) {
             onPeersChanged.run(); // the hello may have advertised new addresses
-            return ServerCalls.<Question, Answer>asyncUnaryCall(
+            return ServerCalls.<Bytes, Bytes>asyncUnaryCall(
                             (request, out) -> handleAsk(hello.from(), request, out))
                     .startCall(call, headers);
         }
@@ -132,21 +125,28 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
     }
 
     /** An empty request only measures the round-trip time, and gets an empty response. */
-    private void handleAsk(ServerId from, Question request, StreamObserver<Answer> out) {
-        if (request.getContent().isEmpty()) {
-            out.onNext(Answer.getDefaultInstance());
+    private void handleAsk(ServerId from, Bytes question, StreamObserver<Bytes> out) {
+        Bytes request;
+        try {
+            request = PeerMessages.decodeContent(question);
+        } catch (Malformed malformed) {
+            out.onError(
+                    Status.INVALID_ARGUMENT.withDescription(malformed.what()).asRuntimeException());
+            return;
+        }
+        if (request.isEmpty()) {
+            out.onNext(Bytes.EMPTY);
             out.onCompleted();
             return;
         }
         requestHandler.answer(
                 from,
-                Bytes.owned(request.getContent().toByteArray()),
+                request,
                 response -> {
                     if (response == null) {
                         out.onError(Status.UNAVAILABLE.asRuntimeException());
                     } else {
-                        ByteString content = UnsafeByteOperations.unsafeWrap(response.buffer());
-                        out.onNext(Answer.newBuilder().setContent(content).build());
+                        out.onNext(PeerMessages.encodeContent(response));
                         out.onCompleted();
                     }
                 });

@@ -1,14 +1,20 @@
 package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.AfterEach;
@@ -25,10 +31,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Filter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
@@ -247,5 +256,35 @@ class InvalidPeerTrafficTest {
         long passed =
                 Stream.generate(() -> line).limit(1000).filter(GrpcLogThrottle::tryPass).count();
         assertThat(passed).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void throttlesOnlyWhatGrpcLogsAboutPeerConnections() throws Exception {
+        Filter filter =
+                Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler")
+                        .getFilter();
+        LogRecord line = new LogRecord(Level.WARNING, "Stream Error");
+        Callable<Long> countPassed =
+                () -> Stream.generate(() -> line).limit(1000).filter(filter::isLoggable).count();
+
+        assertThat(countPassed.call()).as("on a thread of the application").isEqualTo(1000);
+        assertThat(loops.submit(countPassed).get()).as("on an event loop").isLessThan(100);
+    }
+
+    @Test
+    void rejectsMalformedQuestion() {
+        Metadata hello =
+                TestTransport.newHelloExchange(settingsA, b)
+                        .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 0);
+        Channel withHello =
+                ClientInterceptors.intercept(
+                        channel, MetadataUtils.newAttachHeadersInterceptor(hello));
+        Bytes truncated = Bytes.copyOf(new byte[] {0x0a, 5, 1});
+
+        assertThatThrownBy(() ->
+                        ClientCalls.blockingUnaryCall(
+                                withHello, PeerProtocol.ASK, CallOptions.DEFAULT, truncated))
+                .isInstanceOf(StatusRuntimeException.class)
+                .hasMessageStartingWith("INVALID_ARGUMENT: a protobuf field extends");
     }
 }

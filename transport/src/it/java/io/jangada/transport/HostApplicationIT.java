@@ -1,0 +1,187 @@
+package io.jangada.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.jangada.tls.Authority;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs {@link HostApplication} without JVM flags, on the class paths of applications that have
+ * their own gRPC and protobuf. The pom copies those libraries.
+ */
+@Tag("long")
+final class HostApplicationIT {
+    private static final String THIS_JDK = System.getProperty("java.home");
+    private static final String JDK_21 = System.getenv().getOrDefault("JANGADA_JAVA21_HOME", "");
+    private static final String SHADED = "io.grpc.netty.shaded.io.grpc.netty";
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    @TempDir private static Path classes;
+    @TempDir private Path folder;
+
+    private record Run(int status, List<String> out, List<String> err) {}
+
+    @BeforeAll
+    static void compileApplicationForJava21() {
+        String sources = "src/it/java/io/jangada/transport/";
+        int status =
+                ToolProvider.findFirst("javac")
+                        .orElseThrow()
+                        .run(
+                                System.out,
+                                System.err,
+                                "--release=21",
+                                "-proc:none",
+                                "--class-path=" + classPath(List.of()),
+                                "-d",
+                                classes.toString(),
+                                sources + "HostApplication.java",
+                                sources + "EchoService.java");
+        assertThat(status).isZero();
+    }
+
+    @BeforeEach
+    void writeCertificatesAndHostsFile() throws IOException {
+        Instant later = Instant.now().plus(Duration.ofDays(1));
+        Authority authority = Authority.create("peers", later);
+        authority.own().write(folder.resolve("ca.crt"), folder.resolve("ca.key"));
+        authority
+                .issue(
+                        new Authority.Subject("peer", List.of("127.0.0.1"), true),
+                        Instant.now(),
+                        later)
+                .write(folder.resolve("peer.crt"), folder.resolve("peer.key"));
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
+    }
+
+    @Test
+    void printsNoWarningWithItsOwnLibraries() throws Exception {
+        Run run = run(THIS_JDK, List.of(), SHADED);
+
+        assertSucceeded(run);
+        assertThat(run.err()).containsExactly(HostApplication.OWN_PART);
+    }
+
+    /** The application declares only grpc-netty-shaded, so grpc-stub keeps the newer version. */
+    @Test
+    void runsOnOldestGrpcBesideProtobuf3() throws Exception {
+        List<Path> libraries = libraries("oldest-grpc");
+        assertThat(libraries.toString()).contains("grpc-core-" + GrpcVersions.OLDEST);
+
+        Run run = run(THIS_JDK, libraries, SHADED);
+
+        assertSucceeded(run);
+        // The JDK warns of protobuf 3.25 once the application itself uses it.
+        assertThat(run.err()).startsWith(HostApplication.OWN_PART);
+    }
+
+    @Test
+    void runsOnJava21BesideGrpcNettyAndProtobuf3() throws Exception {
+        if (System.getenv("JANGADA_REQUIRE_TOOLS") == null) {
+            assumeThat(JDK_21).as("JANGADA_JAVA21_HOME").isNotEmpty();
+        }
+        assertThat(JDK_21).as("JANGADA_JAVA21_HOME").isNotEmpty();
+
+        Run run = run(JDK_21, libraries("grpc-bom"), "io.grpc.netty");
+
+        assertSucceeded(run);
+        assertThat(run.err()).containsExactly(HostApplication.OWN_PART);
+    }
+
+    /** The application declares only grpc-stub, which brings an older grpc-api. */
+    @Test
+    void namesGrpcVersionsThatDoNotFitTogether() throws Exception {
+        List<Path> libraries =
+                libraries("grpc-bom").stream()
+                        .filter(jar -> artifact(jar).matches("grpc-(stub|api)"))
+                        .toList();
+
+        Run run = run(THIS_JDK, libraries, SHADED);
+
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.err().getFirst())
+                .contains("the transport cannot run on grpc-api 1.62.2, grpc-core 1.")
+                .contains("import io.grpc:grpc-bom");
+    }
+
+    private static void assertSucceeded(Run run) {
+        assertThat(run.out())
+                .as(String.join("\n", run.err()))
+                .containsExactly(
+                        "committed: first",
+                        "voters: 3",
+                        "UNAVAILABLE: Unable to resolve host not-up-yet.invalid",
+                        "asked: ping",
+                        "own service: hello",
+                        "committed: second");
+        assertThat(run.status()).isZero();
+    }
+
+    private Run run(String jdk, List<Path> libraries, String ownTransport) throws Exception {
+        Path out = folder.resolve("out");
+        Path err = folder.resolve("err");
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                                Path.of(jdk, "bin", "java").toString(),
+                                "-cp",
+                                classPath(libraries),
+                                HostApplication.class.getName(),
+                                folder.toString(),
+                                String.valueOf(TestTransport.freePort()),
+                                String.valueOf(TestTransport.freePort()),
+                                ownTransport)
+                        .redirectOutput(out.toFile())
+                        .redirectError(err.toFile());
+        builder.environment().keySet().removeIf(name -> name.matches(".*JAVA_(TOOL_)?OPTIONS"));
+        Process process = builder.start();
+        try {
+            assertThat(process.waitFor(TIMEOUT)).as(Files.readString(err)).isTrue();
+            return new Run(process.exitValue(), Files.readAllLines(out), Files.readAllLines(err));
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static List<Path> libraries(String application) throws IOException {
+        try (Stream<Path> jars = Files.list(Path.of("target", "host-libraries", application))) {
+            return jars.toList();
+        }
+    }
+
+    /** This JVM's class path without the tests, and with {@code replacements} in their place. */
+    private static String classPath(List<Path> replacements) {
+        Set<String> replaced =
+                replacements.stream().map(HostApplicationIT::artifact).collect(Collectors.toSet());
+        List<Path> entries = new ArrayList<>(List.of(classes));
+        entries.addAll(replacements);
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .filter(entry -> !entry.endsWith("test-classes"))
+                .filter(entry -> !replaced.contains(artifact(entry)))
+                .forEach(entries::add);
+        return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static String artifact(Path jar) {
+        return String.valueOf(jar.getFileName()).replaceFirst("-[0-9].*", "");
+    }
+}

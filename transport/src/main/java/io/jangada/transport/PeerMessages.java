@@ -1,0 +1,34 @@
+package io.jangada.transport;
+
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Codec;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.Members;
+
+/** Encodes and decodes the messages of {@code peer.proto} that the unary calls carry. */
+final class PeerMessages {
+    private PeerMessages() {}
+
+    /** Encodes a {@code Question} or an {@code Answer}, which have the same single field. */
+    static Bytes encodeContent(Bytes content) {
+        return new ProtoWriter().bytes(1, content).toBytes();
+    }
+
+    static Bytes decodeContent(Bytes message) throws Malformed {
+        return new ProtoReader(message).bytes(1);
+    }
+
+    static Bytes encodeMembersReply(long clusterId, String initialCluster, Members members) {
+        return new ProtoWriter()
+                .fixed64(1, clusterId)
+                .string(2, initialCluster)
+                .bytes(3, Codec.encode(members))
+                .toBytes();
+    }
+
+    static Joining decodeMembersReply(Bytes message) throws Malformed {
+        ProtoReader in = new ProtoReader(message);
+        Members members = Codec.decodeMembers(in.bytes(3));
+        return new Joining(in.fixed64(1), in.string(2), members, Addresses.of(members));
+    }
+}
