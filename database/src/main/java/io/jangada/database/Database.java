@@ -90,6 +90,12 @@ public final class Database implements StateMachine<Result> {
         return result;
     }
 
+    /** Returns the codec with which the node answers the retries of client sessions. */
+    @Override
+    public DatabaseResultCodec resultCodec() {
+        return DatabaseResultCodec.INSTANCE;
+    }
+
     /**
      * Starts to keep the order of events in snapshots. Members that have restored a snapshot have
      * the earlier events in key order, so all members adopt that order for them.
