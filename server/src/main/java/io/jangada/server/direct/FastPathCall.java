@@ -84,9 +84,9 @@ final class FastPathCall extends CallContext {
         try {
             runInContext(step);
         } catch (StatusRuntimeException rejected) {
-            close(rejected.getStatus(), null);
+            close(rejected.getStatus(), new Metadata(), null);
         } catch (RuntimeException | OutOfMemoryError fault) {
-            close(logFailure(fault), null);
+            close(logFailure(fault), new Metadata(), null);
         }
     }
 
@@ -99,18 +99,18 @@ final class FastPathCall extends CallContext {
         return Status.UNKNOWN;
     }
 
-    private void close(Status status, @Nullable MessageLite response) {
+    private void close(Status status, Metadata trailers, @Nullable MessageLite response) {
         if (!markFinished()) {
             return;
         }
         if (response == null || !status.isOk()) {
-            connection.writeError(stream, status);
+            connection.writeError(stream, status, trailers);
             return;
         }
         try {
             connection.writeResponse(stream, response);
         } catch (OutOfMemoryError fault) {
-            connection.writeError(stream, logFailure(fault));
+            connection.writeError(stream, logFailure(fault), new Metadata());
         }
     }
 
@@ -166,8 +166,8 @@ final class FastPathCall extends CallContext {
     }
 
     /**
-     * Buffers the response and writes all of it on {@code close}. No service sends headers or
-     * trailers of its own.
+     * Buffers the response and writes all of it on {@code close}. No service sends headers of its
+     * own, and only an error has trailers.
      */
     private final class BufferedServerCall extends ServerCall<MessageLite, MessageLite> {
         private @Nullable MessageLite message;
@@ -193,9 +193,9 @@ final class FastPathCall extends CallContext {
             MessageLite response = message;
             message = null; // It may be large, and the client may read its copy slowly.
             if (eventLoop().inEventLoop()) {
-                FastPathCall.this.close(status, response);
+                FastPathCall.this.close(status, trailers, response);
             } else {
-                eventLoop().execute(() -> FastPathCall.this.close(status, response));
+                eventLoop().execute(() -> FastPathCall.this.close(status, trailers, response));
             }
         }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.linecorp.armeria.common.grpc.protocol.StatusMessageEscaper;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -96,12 +97,16 @@ final class FastPathConnection {
         return data.writerIndex(UnaryFastPath.PREFIX_BYTES + bytes);
     }
 
-    /** Ends a call with a status and no response message. */
-    void writeError(int stream, Status status) {
+    /** Ends a call with a status, text trailers and no response message. */
+    void writeError(int stream, Status status, Metadata trailers) {
         Http2Headers headers = new DefaultHttp2Headers().add(HEADERS);
         headers.addInt(STATUS, status.getCode().value());
         if (status.getDescription() != null) {
             headers.add("grpc-message", StatusMessageEscaper.escape(status.getDescription()));
+        }
+        for (String name : trailers.keys()) {
+            headers.add(
+                    name, trailers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
         }
         write(stream, headers, true);
     }

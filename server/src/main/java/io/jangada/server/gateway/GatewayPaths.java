@@ -14,6 +14,7 @@ final class GatewayPaths {
     private static final String AUTH = "etcdserverpb.Auth/";
     private static final String LOCK = "v3lockpb.Lock/";
     private static final String ELECTION = "v3electionpb.Election/";
+    private static final String SESSION = "jangadapb.Session/";
 
     private static final Map<String, String> METHODS = new HashMap<>();
 
@@ -42,6 +43,7 @@ final class GatewayPaths {
         add("lock", LOCK, "lock Lock", "unlock Unlock");
         add("election", ELECTION, "campaign Campaign", "proclaim Proclaim", "leader Leader");
         add("election", ELECTION, "observe Observe", "resign Resign");
+        add("session", SESSION, "open Open", "close Close", "check Check");
     }
 
     private GatewayPaths() {}

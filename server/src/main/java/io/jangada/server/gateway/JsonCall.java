@@ -41,6 +41,9 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
 
+    /** Never modified. */
+    private static final Metadata NO_TRAILERS = new Metadata();
+
     private final MethodDescriptor<Q, A> method;
     private final boolean streaming;
     private final JsonResponseSink out;
@@ -181,7 +184,7 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
             Objects.requireNonNull(listener).onCancel();
             return;
         }
-        sendStatus(HttpStatus.OK, text);
+        sendStatus(HttpStatus.OK, text, NO_TRAILERS);
         unreadResponses.incrementAndGet();
         out.text().accept(text);
         var _ =
@@ -211,11 +214,14 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
     }
 
     /** Sends the HTTP status once, with the content length unless the response is a stream. */
-    private void sendStatus(HttpStatus status, JsonText first) {
+    private void sendStatus(HttpStatus status, JsonText first, Metadata trailers) {
         if (!statusSent) {
             statusSent = true;
             out.status()
-                    .accept(status, streaming ? JsonResponseSink.UNKNOWN_LENGTH : first.bytes());
+                    .write(
+                            status,
+                            streaming ? JsonResponseSink.UNKNOWN_LENGTH : first.bytes(),
+                            trailers);
         }
     }
 
@@ -238,24 +244,24 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
                         ? print("", unaryResponse, "")
                         : new JsonText();
         if (body == null) {
-            sendError(OUT_OF_MEMORY);
+            sendError(OUT_OF_MEMORY, NO_TRAILERS);
         } else if (status.isOk()) {
-            sendStatus(HttpStatus.OK, body);
+            sendStatus(HttpStatus.OK, body, NO_TRAILERS);
             out.text().accept(body);
         } else {
-            sendError(status);
+            sendError(status, trailers);
         }
         out.stream().close();
     }
 
-    private void sendError(Status status) {
+    private void sendError(Status status, Metadata trailers) {
         JsonText text =
                 new JsonText()
                         .append(
                                 streaming
                                         ? JsonErrors.line(status) + out.separator()
                                         : JsonErrors.body(status));
-        sendStatus(JsonErrors.httpStatus(status), text);
+        sendStatus(JsonErrors.httpStatus(status), text, trailers);
         out.text().accept(text);
     }
 

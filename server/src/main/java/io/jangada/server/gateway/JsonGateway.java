@@ -18,6 +18,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.api.internal.BackupMetadata;
+import io.jangada.api.internal.SessionMetadata;
 import io.jangada.server.admission.RequestMemoryLimit;
 
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,15 @@ public final class JsonGateway implements HttpService {
      */
     public static final Metadata.Key<String> GATEWAY_MARKER =
             Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** etcd's gateway forwards every header with this prefix. The services read only a few. */
+    private static final String METADATA_PREFIX = "grpc-metadata-";
+
+    private static final List<Metadata.Key<String>> SESSION_HEADERS =
+            List.of(
+                    SessionMetadata.SESSION,
+                    SessionMetadata.SEQUENCE,
+                    SessionMetadata.FIRST_INCOMPLETE);
 
     private final JsonRequestLimits limits;
 
@@ -119,16 +129,25 @@ public final class JsonGateway implements HttpService {
         return (ServerMethodDefinition<Message, Message>) method;
     }
 
-    /** Returns new metadata that contains {@link #GATEWAY_MARKER}. */
-    static Metadata newGatewayMetadata() {
+    /** Returns new metadata with {@link #GATEWAY_MARKER} and the request's session headers. */
+    static Metadata newGatewayMetadata(RequestHeaders headers) {
         Metadata metadata = new Metadata();
         metadata.put(GATEWAY_MARKER, "application/json");
+        for (Metadata.Key<String> key : SESSION_HEADERS) {
+            for (String name : List.of(METADATA_PREFIX + key.name(), key.name())) {
+                headers.getAll(name).forEach(value -> metadata.put(key, value));
+            }
+        }
         return metadata;
     }
 
+    static Metadata.Key<String> textKey(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
     private static Metadata metadata(HttpRequest request) {
-        Metadata metadata = newGatewayMetadata();
         RequestHeaders headers = request.headers();
+        Metadata metadata = newGatewayMetadata(headers);
         for (String name :
                 List.of(
                         "authorization",
@@ -136,13 +155,12 @@ public final class JsonGateway implements HttpService {
                         "hasleader",
                         "token",
                         BackupMetadata.FORMAT.name())) {
-            // etcd's gateway forwards every header with this prefix. The services read only these.
-            String value = headers.get("grpc-metadata-" + name);
+            String value = headers.get(METADATA_PREFIX + name);
             if (value == null && !name.equals("token")) {
                 value = headers.get(name);
             }
             if (value != null) {
-                metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+                metadata.put(textKey(name), value);
             }
         }
         return metadata;

@@ -10,36 +10,44 @@ import com.linecorp.armeria.common.stream.StreamWriter;
 import com.linecorp.armeria.common.websocket.WebSocketFrame;
 import com.linecorp.armeria.common.websocket.WebSocketWriter;
 
+import io.grpc.Metadata;
+
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 
 /**
  * The destination of a call's responses: an HTTP response body, or one WebSocket message each.
  *
- * @param status receives the HTTP status before any text, with the content length or {@link
- *     #UNKNOWN_LENGTH}
+ * @param status receives the HTTP status before any text
  * @param text receives one response
  * @param separator the separator after each response of a stream
  */
 record JsonResponseSink(
-        StreamWriter<?> stream,
-        ObjLongConsumer<HttpStatus> status,
-        Consumer<JsonText> text,
-        String separator) {
+        StreamWriter<?> stream, StatusWriter status, Consumer<JsonText> text, String separator) {
     static final long UNKNOWN_LENGTH = -1;
 
     /** A chunk is copied as a whole, so a larger response is split. */
     private static final int CHUNK_BYTES_MAX = 64 << 20;
 
+    interface StatusWriter {
+        /**
+         * @param bytes the content length, or {@link #UNKNOWN_LENGTH}
+         * @param trailers the text trailers of a call that failed, which become HTTP headers
+         */
+        void write(HttpStatus status, long bytes, Metadata trailers);
+    }
+
     static JsonResponseSink forHttpBody(HttpResponseWriter response) {
         return new JsonResponseSink(
                 response,
-                (status, bytes) -> {
+                (status, bytes, trailers) -> {
                     ResponseHeadersBuilder headers =
                             ResponseHeaders.builder(status).contentType(MediaType.JSON);
                     if (bytes != UNKNOWN_LENGTH) {
                         headers.contentLength(bytes);
+                    }
+                    for (String name : trailers.keys()) {
+                        headers.add(name, trailers.getAll(JsonGateway.textKey(name)));
                     }
                     boolean _ = response.tryWrite(headers.build());
                 },
@@ -60,7 +68,8 @@ record JsonResponseSink(
 
     /** A WebSocket is open before its first request, so errors appear only in the text. */
     static JsonResponseSink forWebSocket(WebSocketWriter socket) {
-        return new JsonResponseSink(socket, (_, _) -> {}, text -> write(socket, text.pieces()), "");
+        return new JsonResponseSink(
+                socket, (_, _, _) -> {}, text -> write(socket, text.pieces()), "");
     }
 
     private static void write(WebSocketWriter socket, List<byte[]> pieces) {

@@ -87,7 +87,7 @@ public final class WebSocketGateway {
     }
 
     private static Metadata metadata(RequestHeaders headers) {
-        Metadata metadata = JsonGateway.newGatewayMetadata();
+        Metadata metadata = JsonGateway.newGatewayMetadata(headers);
         String token = token(headers);
         if (token != null) {
             metadata.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), token);
