@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * calls are safe to repeat, and ignore it.
  */
 public final class SessionMetadata {
-    /** Request header: the ID from {@code Session.Open}. */
+    /** Request header: the ID from {@code Session.Open}, which the client keeps secret. */
     public static final Metadata.Key<String> SESSION = key("jangada-session");
 
     /** Request header: the request's number in its session, in decimal, from 1. Gaps are fine. */
@@ -68,17 +68,14 @@ public final class SessionMetadata {
                 "the write was applied, but its response is unavailable"),
 
         /**
-         * The session has expired, was closed or belongs to another user, for example because it
-         * was opened before authentication was enabled. This attempt had no effect. If all earlier
-         * ones certainly had none either, the client may send the request in a new session.
+         * The session has expired, was closed or evicted, or belongs to another cluster. This
+         * attempt had no effect. If all earlier ones certainly had none either, the client may send
+         * the request in a new session.
          */
         EXPIRED(Status.Code.FAILED_PRECONDITION, "session expired or not found"),
 
         /** The cluster is at version 1. The call had no effect. */
         CLUSTER_VERSION(Status.Code.FAILED_PRECONDITION, "sessions need cluster version 2"),
-
-        /** The cluster has no room for another session. The call had no effect. */
-        TOO_MANY_SESSIONS(Status.Code.RESOURCE_EXHAUSTED, "too many sessions"),
 
         /** The sequence number is beyond the session's window. This attempt had no effect. */
         WINDOW_EXCEEDED(Status.Code.RESOURCE_EXHAUSTED, "too many incomplete requests in session"),
@@ -87,7 +84,10 @@ public final class SessionMetadata {
         SEQUENCE_COMPLETED(
                 Status.Code.FAILED_PRECONDITION, "sequence number was already declared complete"),
 
-        /** The sequence number belongs to a different request. This one had no effect. */
+        /**
+         * The sequence number belongs to a different request, or to another user. This one had no
+         * effect.
+         */
         SEQUENCE_REUSED(
                 Status.Code.INVALID_ARGUMENT, "sequence number was used for a different request"),
 

@@ -51,8 +51,10 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequireLeaderGate;
 import io.jangada.server.etcd.rpc.RootGate;
 import io.jangada.server.etcd.rpc.ServiceLimits;
+import io.jangada.server.etcd.rpc.SessionInterceptor;
 import io.jangada.server.etcd.rpc.StreamBackpressure;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
+import io.jangada.server.etcd.session.SessionService;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
@@ -141,6 +143,7 @@ public final class Services {
                         new LockService(calls, watching, claims),
                         new ElectionService(calls, watching, claims, guard),
                         new AuthService(calls, users.auth(), users.tokens(), users.bcryptCost()),
+                        new SessionService(calls),
                         health);
         List<ServerServiceDefinition> bound =
                 new ArrayList<>(built.stream().map(BindableService::bindService).toList());
@@ -178,6 +181,7 @@ public final class Services {
                 new LearnerGate(calls),
                 new CatchUpGate(replica, bounds.electionTimeout()),
                 new RequireLeaderGate(replica, bounds.electionTimeout()),
+                new SessionInterceptor(),
                 new DeadlineInterceptor(),
                 counter);
     }

@@ -4,6 +4,7 @@ import io.jangada.node.Stats;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.etcd.session.SessionMetrics;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.metrics.DurationHistogram;
@@ -47,6 +48,7 @@ public final class MemberMetrics {
         writeProposals(out);
         writeStore(out);
         writeJangada(out);
+        SessionMetrics.write(replica.sessionStats(), out);
         out.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",
                 "The latency distributions of fsync called by WAL.",

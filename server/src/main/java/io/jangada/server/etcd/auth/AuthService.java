@@ -145,16 +145,20 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * Runs {@code work} on a password thread. Callers other than root are rejected before the
-     * costly hashing.
+     * Like {@link #change}, but builds the command on a password thread. Callers other than root
+     * are rejected before the costly hashing.
      */
-    private void hashAsRoot(StreamObserver<?> out, Runnable work) {
+    private <T extends MessageLite> void changeWithPassword(
+            Supplier<AuthCommand> command,
+            StreamObserver<T> out,
+            Function<ResponseHeader, T> response) {
         CallContext call = CallContext.current();
         Refusal refusal = auth.get().checkRoot(AuthenticationInterceptor.caller(call));
         if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
+            executor.rejectAuthChange(
+                    call, refusal, out, done -> response.apply(executor.header(done.revision())));
         } else {
-            passwords.submit(call, out, work);
+            passwords.submit(call, out, () -> change(command.get(), out, response));
         }
     }
 
@@ -166,34 +170,24 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> out) {
-        hashAsRoot(
+        boolean noPassword = request.getOptions().getNoPassword();
+        changeWithPassword(
+                () ->
+                        new AuthCommand.AddUser(
+                                request.getName(),
+                                noPassword ? "" : passwords.hash(request.getPassword())),
                 out,
-                () -> {
-                    boolean noPassword = request.getOptions().getNoPassword();
-                    String hash = noPassword ? "" : passwords.hash(request.getPassword());
-                    change(
-                            new AuthCommand.AddUser(request.getName(), hash),
-                            out,
-                            header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
-                });
+                header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
     }
 
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request,
             StreamObserver<AuthUserChangePasswordResponse> out) {
-        hashAsRoot(
+        changeWithPassword(
+                () -> new AuthCommand.ChangePassword(request.getName(), newPasswordHash(request)),
                 out,
-                () -> {
-                    change(
-                            new AuthCommand.ChangePassword(
-                                    request.getName(), newPasswordHash(request)),
-                            out,
-                            header ->
-                                    AuthUserChangePasswordResponse.newBuilder()
-                                            .setHeader(header)
-                                            .build());
-                });
+                header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build());
     }
 
     /** A request with neither a password nor a hash sets a hash that no password matches. */

@@ -2,9 +2,11 @@ package io.jangada.server.etcd.kv;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.database.DatabaseResultCodec;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.WriteBudgets;
@@ -66,15 +68,20 @@ final class KvResponseLimits {
     /**
      * Reserves memory for the response to a put, delete or transaction until its call ends.
      *
-     * @param result a {@link Result.Done} if the apply thread dropped the result
+     * @param result a {@linkplain DatabaseResultCodec#withoutResponse placeholder} if the apply
+     *     thread dropped the result
      * @throws StatusRuntimeException if there is no response; the text says that the write was
      *     applied
      */
     void reserveForWrite(CallContext call, Result.Answer result) {
         long bytes = ResultBudget.bytesOf(result);
-        if (result instanceof Result.Done
+        if (DatabaseResultCodec.isWithoutResponse(result)
                 || bytes > resultBytesMax(call)
                 || !tryReserve(call, bytes)) {
+            SessionRequest session = call.session();
+            if (session != null) {
+                throw session.responseUnavailable(result);
+            }
             // Without the prefix "etcdserver: ", which clients take for a request that had no
             // effect. Without it, this reads like gRPC's own error for an oversized response.
             throw exhausted(

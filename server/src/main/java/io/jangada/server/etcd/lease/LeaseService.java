@@ -28,6 +28,7 @@ import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> out) {
-        long id = request.getID() == 0 ? newId() : request.getID();
+        SessionRequest session = CallContext.current().session();
+        long id =
+                request.getID() != 0
+                        ? request.getID()
+                        : session == null ? newId() : session.derivedId();
         long ttl = Math.max(renewals.ttlSecondsMin(), request.getTTL());
         executor.propose(
                 new LeaseGrant(id, ttl),
@@ -69,8 +74,18 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         LeaseGrantResponse.newBuilder()
                                 .setHeader(executor.header(result.revision()))
                                 .setID(id)
-                                .setTTL(ttl)
+                                .setTTL(session == null ? ttl : grantedTtl(request, id, ttl))
                                 .build());
+    }
+
+    /**
+     * Returns the TTL for a response in a session, whose first attempt may have gone to a member
+     * with another minimum. An ID that the client chose may belong to a newer lease by now.
+     */
+    private long grantedTtl(LeaseGrantRequest request, long id, long proposed) {
+        Lease lease = executor.replica().store().lease(id);
+        boolean mayDiffer = request.getID() == 0 || request.getTTL() < proposed;
+        return lease != null && mayDiffer ? lease.ttl() : proposed;
     }
 
     public static long newId() {

@@ -8,6 +8,7 @@ import io.grpc.ServerInterceptor;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
@@ -26,6 +27,8 @@ public final class AdminBarrier implements ServerInterceptor {
     private static final String LOGIN = AuthGrpc.getAuthenticateMethod().getFullMethodName();
     private static final String COMPACT = KVGrpc.getCompactMethod().getFullMethodName();
     private static final String ALARM = MaintenanceGrpc.getAlarmMethod().getFullMethodName();
+    private static final String OPEN_SESSION = SessionGrpc.getOpenMethod().getFullMethodName();
+    private static final String CLOSE_SESSION = SessionGrpc.getCloseMethod().getFullMethodName();
 
     /** gRPC's own handlers also request two: a second message reveals a faulty client. */
     private static final int MESSAGES_REQUESTED = 2;
@@ -40,6 +43,8 @@ public final class AdminBarrier implements ServerInterceptor {
         return RootGate.isRootOnly(method)
                 || method.equals(COMPACT)
                 || method.equals(ALARM)
+                || method.equals(OPEN_SESSION)
+                || method.equals(CLOSE_SESSION)
                 || (method.startsWith(AUTH) && !method.equals(LOGIN));
     }
 

@@ -35,8 +35,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     private static final String BEARER = "Bearer ";
 
     /**
-     * The methods that etcd serves even with an invalid token. A watch stream rejects each create
-     * request instead.
+     * The methods that are served even with an invalid token, as in etcd. A watch stream rejects
+     * each create request instead.
      */
     private static final Set<String> OPEN_METHODS =
             Set.of(
@@ -45,7 +45,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                     "etcdserverpb.Maintenance/Status",
                     "etcdserverpb.Watch/Watch",
                     "grpc.health.v1.Health/Check",
-                    "grpc.health.v1.Health/Watch");
+                    "grpc.health.v1.Health/Watch",
+                    SessionInterceptor.CHECK);
 
     private final Supplier<AuthStore> auth;
     private final AuthTokens tokens;

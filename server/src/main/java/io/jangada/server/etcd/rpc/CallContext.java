@@ -20,7 +20,15 @@ public abstract class CallContext {
     /** Set on the event loop before the service sees the call. Blocking tasks also read it. */
     volatile AuthenticationInterceptor.@Nullable CallerSource callerSource;
 
+    /** Set on the event loop before the service sees the request. Password threads also read it. */
+    volatile @Nullable SessionRequest session;
+
     protected CallContext() {}
+
+    /** Returns the call's request in a client session, or null if it has no session headers. */
+    public @Nullable SessionRequest session() {
+        return session;
+    }
 
     /**
      * Returns the call whose event gRPC is delivering, or the one that this thread entered with

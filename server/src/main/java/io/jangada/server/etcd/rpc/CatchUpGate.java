@@ -67,6 +67,8 @@ public final class CatchUpGate implements ServerInterceptor {
     /** Returns whether even a member without a quorum must serve the call. */
     static boolean isAlwaysServed(ServerCall<?, ?> call) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        return method.equals(STATUS) || method.startsWith(GRPC_SERVICES);
+        return method.equals(STATUS)
+                || method.equals(SessionInterceptor.CHECK)
+                || method.startsWith(GRPC_SERVICES);
     }
 }

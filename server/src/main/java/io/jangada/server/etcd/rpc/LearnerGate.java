@@ -17,7 +17,8 @@ public final class LearnerGate implements ServerInterceptor {
             Set.of(
                     "etcdserverpb.KV/Range",
                     "etcdserverpb.Maintenance/Status",
-                    "etcdserverpb.Maintenance/Snapshot");
+                    "etcdserverpb.Maintenance/Snapshot",
+                    SessionInterceptor.CHECK);
 
     /** The prefix of the health and reflection services, which are always served. */
     private static final String GRPC_SERVICES = "grpc.";

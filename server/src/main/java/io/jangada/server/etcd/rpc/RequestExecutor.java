@@ -2,6 +2,7 @@ package io.jangada.server.etcd.rpc;
 
 import com.google.protobuf.MessageLite;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ResponseHeader;
@@ -13,18 +14,18 @@ import io.jangada.kv.Rules;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
-import io.jangada.node.Outcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.log.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -102,22 +103,23 @@ public final class RequestExecutor {
             Command command,
             StreamObserver<?> out,
             Consumer<Result.Answer> onSuccess) {
-        Refusal refusal = Rules.check(command, limits);
-        if (refusal == null && replica.isFull() && Replica.growsStore(command)) {
-            refusal = Refusal.NO_SPACE;
-        }
-        if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
+        Refusal invalid = Rules.check(command, limits);
+        if (invalid != null) {
+            out.onError(EtcdError.of(invalid).exception());
             return;
         }
         Caller caller = AuthenticationInterceptor.caller(call);
-        Consumer<Outcome<Result>> completion =
-                completion(call, out, (_, result) -> onSuccess.accept(result));
-        authorize(
-                call,
-                out,
+        Proposal proposal =
+                new Proposal(replica, call, out, (_, result) -> onSuccess.accept(result));
+        if (replica.isFull() && Replica.growsStore(command)) {
+            reject(proposal, caller, Refusal.NO_SPACE);
+            return;
+        }
+        authorizeAndPropose(
+                proposal,
+                caller,
                 () -> guard.check(caller, command, replica.store()),
-                () -> replica.propose(caller, command, completion));
+                () -> replica.encode(caller, command));
     }
 
     /**
@@ -125,57 +127,47 @@ public final class RequestExecutor {
      * member's log with commands that are rejected on apply. A denial is checked again after a
      * linearizable read, because this member may not have applied a recent grant.
      */
-    private void authorize(
-            CallContext call,
-            StreamObserver<?> out,
+    private void authorizeAndPropose(
+            Proposal proposal,
+            Caller caller,
             Supplier<@Nullable Refusal> denial,
-            Runnable onSuccess) {
+            Supplier<Bytes> entry) {
         if (denial.get() == null) {
-            onSuccess.run();
+            proposal.submit(caller, entry.get());
             return;
         }
         replica.read(outcome ->
-                call.eventLoop()
+                proposal.call()
+                        .eventLoop()
                         .execute(() -> {
                             Refusal denied = denial.get();
                             if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                                out.onError(EtcdError.of(reason).exception());
+                                proposal.fail(EtcdError.of(reason));
                             } else if (denied != null) {
-                                out.onError(EtcdError.of(denied).exception());
+                                reject(proposal, caller, denied);
                             } else {
-                                onSuccess.run();
+                                proposal.submit(caller, entry.get());
                             }
                         }));
     }
 
-    /** Returns a callback that hands the outcome of a proposal to the call's event loop. */
-    private Consumer<Outcome<Result>> completion(
-            CallContext call, StreamObserver<?> out, AppliedCallback onSuccess) {
-        long startNanos = System.nanoTime();
-        Status before = replica.status();
-        boolean limitHeld = replica.isRequestLimitHeld();
-        return outcome ->
-                call.eventLoop()
-                        .execute(() -> {
-                            switch (outcome) {
-                                case Outcome.Applied<Result>(long _, Refusal reason) ->
-                                        out.onError(EtcdError.of(reason).exception());
-                                case Outcome.Applied<Result>(long index, Result.Answer result) ->
-                                        onSuccess.onApplied(index, result);
-                                case Outcome.Refused<Result>(Reason reason)
-                                        when reason == Reason.TOO_LARGE && limitHeld ->
-                                        out.onError(
-                                                EtcdError.TOO_LARGE_FOR_CLUSTER_VERSION
-                                                        .exception());
-                                case Outcome.Refused<Result>(Reason reason) ->
-                                        out.onError(
-                                                errorFor(reason, startNanos, before).exception());
-                            }
-                        });
+    /**
+     * Ends a write that failed a check before the log. In a session, an earlier attempt may have
+     * passed that check, so the session table decides. An anonymous client never reaches the log.
+     */
+    private void reject(Proposal proposal, Caller caller, Refusal refusal) {
+        if (proposal.call().session() != null
+                && RejectedRequest.canEncode(refusal)
+                && checkAuthenticated(caller) == null) {
+            proposal.submit(caller, RejectedRequest.encode(refusal));
+        } else {
+            proposal.fail(EtcdError.of(refusal));
+        }
     }
 
-    private interface AppliedCallback {
-        void onApplied(long index, Result.Answer result);
+    /** Returns null if authentication is off or the caller is a user, and otherwise the reason. */
+    public @Nullable Refusal checkAuthenticated(Caller caller) {
+        return guard.checkLeaseRead(caller, List.of(), replica.store());
     }
 
     /** Proposes a change of users or roles. */
@@ -185,40 +177,50 @@ public final class RequestExecutor {
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
         Caller caller = AuthenticationInterceptor.caller(call);
-        Consumer<Outcome<Result>> completion =
-                completion(
-                        call,
-                        out,
-                        (_, result) -> {
-                            out.onNext(toResponse.apply(result));
-                            out.onCompleted();
-                        });
-        authorize(
+        authorizeAndPropose(
+                authChange(call, out, toResponse),
+                caller,
+                () -> guard.checkRoot(caller),
+                () -> replica.encode(caller, command));
+    }
+
+    /** Rejects a change of users or roles, unless it is the retry of one that was applied. */
+    public <T extends MessageLite> void rejectAuthChange(
+            CallContext call,
+            Refusal refusal,
+            StreamObserver<T> out,
+            Function<Result.Answer, T> toResponse) {
+        reject(authChange(call, out, toResponse), AuthenticationInterceptor.caller(call), refusal);
+    }
+
+    private <T> Proposal authChange(
+            CallContext call, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
+        return new Proposal(
+                replica,
                 call,
                 out,
-                () -> guard.checkRoot(caller),
-                () -> replica.propose(caller, command, completion));
+                (_, result) -> {
+                    out.onNext(toResponse.apply(result));
+                    out.onCompleted();
+                });
     }
 
     /**
      * Proposes a login, so that every member learns its token. {@code toResponse} builds the
-     * response from the token.
+     * response from the token. A second token does no harm, so a login ignores session headers.
      */
     public <T extends MessageLite> void proposeLogin(
             CallContext call, Bytes login, StreamObserver<T> out, Function<String, T> toResponse) {
-        replica.proposeEncoded(
-                login,
-                completion(
-                        call,
-                        out,
-                        (index, _) -> {
-                            try {
-                                out.onNext(toResponse.apply(AuthTokens.token(login, index)));
-                                out.onCompleted();
-                            } catch (StatusRuntimeException rejected) {
-                                out.onError(rejected);
-                            }
-                        }));
+        Proposal.AppliedCallback respond =
+                (index, _) -> {
+                    try {
+                        out.onNext(toResponse.apply(AuthTokens.token(login, index)));
+                        out.onCompleted();
+                    } catch (StatusRuntimeException rejected) {
+                        out.onError(rejected);
+                    }
+                };
+        new Proposal(replica, call, out, respond).submitWithoutSession(login);
     }
 
     /** Builds and sends the response on the event loop after a linearizable read. */
@@ -239,12 +241,6 @@ public final class RequestExecutor {
                                 out.onError(rejected);
                             }
                         }));
-    }
-
-    private EtcdError errorFor(Reason reason, long startNanos, Status before) {
-        return reason == Reason.TIMED_OUT
-                ? replica.timeoutClassifier().classify(startNanos, before, replica.status())
-                : EtcdError.of(reason);
     }
 
     /**
@@ -325,7 +321,7 @@ public final class RequestExecutor {
             System.getLogger(RequestExecutor.class.getName())
                     .log(System.Logger.Level.ERROR, "reading from the store failed", fault);
             out.onError(
-                    io.grpc.Status.INTERNAL
+                    Status.INTERNAL
                             .withDescription(ExceptionMessages.describe(fault))
                             .asRuntimeException());
         }

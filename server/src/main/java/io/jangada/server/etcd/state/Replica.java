@@ -11,14 +11,20 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ChangeOutcome;
+import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
+import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.SessionOutcome;
 import io.jangada.node.Stats;
 import io.jangada.node.TransferOutcome;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -27,6 +33,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -99,22 +106,51 @@ public final class Replica {
      * member.
      */
     public void propose(Caller caller, Command command, Consumer<Outcome<Result>> callback) {
-        proposeEncoded(Commands.withCaller(caller, codec.apply(command)), callback);
+        proposeEncoded(encode(caller, command), callback);
     }
 
-    /** Proposes a change of users or roles. */
-    public void propose(Caller caller, AuthCommand command, Consumer<Outcome<Result>> callback) {
-        proposeEncoded(Commands.withCaller(caller, Commands.encode(command)), callback);
+    /** Returns the log entry for {@code command}. */
+    public Bytes encode(Caller caller, Command command) {
+        return Commands.withCaller(caller, codec.apply(command));
+    }
+
+    /** Returns the log entry for a change of users or roles. */
+    public Bytes encode(Caller caller, AuthCommand command) {
+        return Commands.withCaller(caller, Commands.encode(command));
     }
 
     /** Proposes a command that is already encoded. */
     public void proposeEncoded(Bytes bytes, Consumer<Outcome<Result>> callback) {
-        if (bytes.size() > settings.commandBytesMax()
-                || (bytes.size() > UNSPLIT_COMMAND_BYTES_MAX && isRequestLimitHeld())) {
+        if (isTooLarge(bytes)) {
             callback.accept(new Outcome.Refused<>(Reason.TOO_LARGE));
         } else {
             propose(bytes, callback);
         }
+    }
+
+    /** See {@link Node#propose(RequestId, Bytes, Bytes)}. */
+    public CompletableFuture<SessionOutcome<Result>> proposeInSession(
+            RequestId id, Bytes command, Bytes identity) {
+        return isTooLarge(command)
+                ? CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.TOO_LARGE))
+                : node.propose(id, command, identity);
+    }
+
+    public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
+        return node.openSession(idleTimeout);
+    }
+
+    public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
+        return node.closeSession(id);
+    }
+
+    public SessionStats sessionStats() {
+        return node.sessionStats();
+    }
+
+    private boolean isTooLarge(Bytes command) {
+        return command.size() > settings.commandBytesMax()
+                || (command.size() > UNSPLIT_COMMAND_BYTES_MAX && isRequestLimitHeld());
     }
 
     /** Whether the cluster version keeps the size of requests below the configured limit. */

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.state;
 
 import io.jangada.database.Commands;
 import io.jangada.database.Database;
+import io.jangada.database.DatabaseResultCodec;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
@@ -84,15 +85,16 @@ public final class ServerStateMachine implements StateMachine<Result> {
     }
 
     /**
-     * Applies a command that this member proposed. If its result exceeds the budget, the command is
-     * applied all the same and the result is a bare {@link Result.Done}.
+     * Applies a command that this member proposed, or one in a session. If its result exceeds the
+     * budget, the command is applied all the same and the result is a {@linkplain
+     * DatabaseResultCodec#withoutResponse placeholder}.
      */
     @Override
     public Result apply(long index, Bytes command) {
         ResultBudget budget = budgets.next();
         Result result = apply(index, command, budget);
         if (budget.isExceeded() && result instanceof Result.Answer incomplete) {
-            return new Result.Done(incomplete.revision());
+            return DatabaseResultCodec.withoutResponse(incomplete);
         }
         budgets.retain(budget);
         return result;
@@ -111,6 +113,8 @@ public final class ServerStateMachine implements StateMachine<Result> {
         } else if (PublishAttributes.matches(command)) {
             publish(index, PublishAttributes.decode(command));
             counters.recordApply("ClusterMemberAttrSet", true, System.nanoTime() - startNanos);
+        } else if (RejectedRequest.matches(command)) {
+            return RejectedRequest.decode(command);
         } else {
             Result result = database.apply(index, command, budget);
             tokens.dropInvalidated();
@@ -127,6 +131,11 @@ public final class ServerStateMachine implements StateMachine<Result> {
         if (!attributes.name(update.member()).equals(before)) {
             listener.memberNamed(index, update.member(), update.name());
         }
+    }
+
+    @Override
+    public DatabaseResultCodec resultCodec() {
+        return database.resultCodec();
     }
 
     @Override

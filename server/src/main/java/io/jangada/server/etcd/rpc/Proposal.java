@@ -1,0 +1,109 @@
+package io.jangada.server.etcd.rpc;
+
+import io.grpc.stub.StreamObserver;
+import io.jangada.database.DatabaseResultCodec;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.auth.Caller;
+import io.jangada.node.Outcome;
+import io.jangada.node.Reason;
+import io.jangada.node.SessionOutcome;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Status;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.Replica;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Proposes one log entry for a call, and hands the outcome to the call's event loop: a result to
+ * {@code onSuccess}, and anything else to the client as an error.
+ */
+final class Proposal {
+    interface AppliedCallback {
+        void onApplied(long index, Result.Answer result);
+    }
+
+    private final Replica replica;
+    private final CallContext call;
+    private final StreamObserver<?> out;
+    private final AppliedCallback onSuccess;
+
+    // The state at the start, which explains a failure.
+    private final long startNanos = System.nanoTime();
+    private final Status before;
+    private final boolean limitHeld;
+
+    Proposal(Replica replica, CallContext call, StreamObserver<?> out, AppliedCallback onSuccess) {
+        this.replica = replica;
+        this.call = call;
+        this.out = out;
+        this.onSuccess = onSuccess;
+        this.before = replica.status();
+        this.limitHeld = replica.isRequestLimitHeld();
+    }
+
+    CallContext call() {
+        return call;
+    }
+
+    /** Ends the call without proposing. */
+    void fail(EtcdError error) {
+        out.onError(error.exception());
+    }
+
+    /** Proposes {@code entry}, in the call's session if it has one. */
+    void submit(Caller caller, Bytes entry) {
+        SessionRequest session = call.session();
+        if (session == null) {
+            submitWithoutSession(entry);
+            return;
+        }
+        CompletableFuture<?> _ =
+                replica.proposeInSession(session.id(), entry, session.identity(caller))
+                        .thenAccept(outcome ->
+                                call.eventLoop().execute(() -> complete(session, outcome)));
+    }
+
+    void submitWithoutSession(Bytes entry) {
+        replica.proposeEncoded(entry, outcome -> call.eventLoop().execute(() -> complete(outcome)));
+    }
+
+    private void complete(Outcome<Result> outcome) {
+        switch (outcome) {
+            case Outcome.Applied<Result>(long _, Refusal reason) -> fail(EtcdError.of(reason));
+            case Outcome.Applied<Result>(long index, Result.Answer result) ->
+                    onSuccess.onApplied(index, result);
+            case Outcome.Refused<Result>(Reason reason) -> fail(errorFor(reason));
+        }
+    }
+
+    private void complete(SessionRequest session, SessionOutcome<Result> outcome) {
+        switch (outcome) {
+            case SessionOutcome.Applied<Result>(long index, Result result, boolean _) ->
+                    complete(session, index, result);
+            case SessionOutcome.ResponseUnavailable<Result>(long index, Bytes summary) ->
+                    complete(session, index, DatabaseResultCodec.INSTANCE.decode(summary));
+            case SessionOutcome.Rejected<Result>(var error) -> out.onError(SessionErrors.of(error));
+            case SessionOutcome.Failed<Result>(Reason reason) -> fail(errorFor(reason));
+        }
+    }
+
+    private void complete(SessionRequest session, long index, Result result) {
+        switch (result) {
+            case Refusal refusal -> out.onError(SessionErrors.recorded(refusal));
+            case Result.Answer answer when DatabaseResultCodec.isWithoutResponse(answer) ->
+                    out.onError(session.responseUnavailable(answer));
+            case Result.Answer answer -> onSuccess.onApplied(index, answer);
+        }
+    }
+
+    private EtcdError errorFor(Reason reason) {
+        if (reason == Reason.TOO_LARGE && limitHeld) {
+            return EtcdError.TOO_LARGE_FOR_CLUSTER_VERSION;
+        }
+        return reason == Reason.TIMED_OUT
+                ? replica.timeoutClassifier().classify(startNanos, before, replica.status())
+                : EtcdError.of(reason);
+    }
+}

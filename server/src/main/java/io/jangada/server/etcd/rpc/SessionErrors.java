@@ -1,0 +1,32 @@
+package io.jangada.server.etcd.rpc;
+
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.internal.SessionMetadata.Failure;
+import io.jangada.kv.Refusal;
+import io.jangada.node.session.SessionError;
+import io.jangada.server.etcd.state.EtcdError;
+
+/** Maps the rejections in a session to gRPC errors. */
+public final class SessionErrors {
+    private SessionErrors() {}
+
+    public static StatusRuntimeException of(SessionError error) {
+        return (switch (error) {
+                    case EXPIRED -> Failure.EXPIRED.status();
+                    case UNSUPPORTED ->
+                            Failure.CLUSTER_VERSION.status(
+                                    "upgrade all members, and remove --max-cluster-version");
+                    case STALE_SEQUENCE -> Failure.SEQUENCE_COMPLETED.status();
+                    case COMMAND_MISMATCH -> Failure.SEQUENCE_REUSED.status();
+                })
+                .asRuntimeException();
+    }
+
+    /** Returns etcd's error for a refusal that the session has recorded as a request's outcome. */
+    static StatusRuntimeException recorded(Refusal refusal) {
+        return EtcdError.of(refusal)
+                .exception()
+                .getStatus()
+                .asRuntimeException(SessionRequest.recordedTrailers());
+    }
+}

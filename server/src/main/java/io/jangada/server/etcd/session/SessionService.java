@@ -1,0 +1,124 @@
+package io.jangada.server.etcd.session;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.api.internal.SessionMetadata;
+import io.jangada.api.jangadapb.SessionCheckRequest;
+import io.jangada.api.jangadapb.SessionCheckResponse;
+import io.jangada.api.jangadapb.SessionCloseRequest;
+import io.jangada.api.jangadapb.SessionCloseResponse;
+import io.jangada.api.jangadapb.SessionGrpc;
+import io.jangada.api.jangadapb.SessionOpenRequest;
+import io.jangada.api.jangadapb.SessionOpenResponse;
+import io.jangada.kv.Refusal;
+import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.OpenSessionOutcome;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionLimits;
+import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.SessionErrors;
+import io.jangada.server.etcd.rpc.SessionHeaders;
+import io.jangada.server.etcd.rpc.SessionInterceptor;
+import io.jangada.server.etcd.state.EtcdError;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Jangada's Session service. With authentication, any user may open and close a session. */
+public final class SessionService extends SessionGrpc.SessionImplBase {
+    private final RequestExecutor executor;
+
+    public SessionService(RequestExecutor executor) {
+        this.executor = executor;
+    }
+
+    @Override
+    public void open(SessionOpenRequest request, StreamObserver<SessionOpenResponse> out) {
+        CallContext call = CallContext.current();
+        if (!isAuthenticated(call, out)) {
+            return;
+        }
+        long ttl =
+                request.getTTL() == 0
+                        ? SessionMetadata.TTL_SECONDS_DEFAULT
+                        : Math.clamp(
+                                request.getTTL(),
+                                SessionMetadata.TTL_SECONDS_MIN,
+                                SessionMetadata.TTL_SECONDS_MAX);
+        CompletableFuture<?> _ =
+                executor.replica()
+                        .openSession(Duration.ofSeconds(ttl))
+                        .thenAcceptAsync(outcome -> respond(outcome, ttl, out), call.eventLoop());
+    }
+
+    private void respond(
+            OpenSessionOutcome outcome, long ttl, StreamObserver<SessionOpenResponse> out) {
+        switch (outcome) {
+            case OpenSessionOutcome.Opened(SessionId id) -> {
+                out.onNext(
+                        SessionOpenResponse.newBuilder()
+                                .setHeader(header())
+                                .setID(id.toString())
+                                .setTTL(ttl)
+                                .setWindow(SessionLimits.WINDOW)
+                                .build());
+                out.onCompleted();
+            }
+            case OpenSessionOutcome.Rejected(var error) -> out.onError(SessionErrors.of(error));
+            case OpenSessionOutcome.Failed(var why) -> out.onError(EtcdError.of(why).exception());
+        }
+    }
+
+    @Override
+    public void close(SessionCloseRequest request, StreamObserver<SessionCloseResponse> out) {
+        CallContext call = CallContext.current();
+        if (!isAuthenticated(call, out)) {
+            return;
+        }
+        SessionId id;
+        try {
+            id = SessionHeaders.parseId("ID", request.getID());
+        } catch (StatusRuntimeException malformed) {
+            out.onError(malformed);
+            return;
+        }
+        CompletableFuture<?> _ =
+                executor.replica()
+                        .closeSession(id)
+                        .thenAcceptAsync(outcome -> respond(outcome, out), call.eventLoop());
+    }
+
+    private void respond(CloseSessionOutcome outcome, StreamObserver<SessionCloseResponse> out) {
+        switch (outcome) {
+            case CloseSessionOutcome.Closed() -> {
+                out.onNext(SessionCloseResponse.newBuilder().setHeader(header()).build());
+                out.onCompleted();
+            }
+            case CloseSessionOutcome.Rejected(var error) -> out.onError(SessionErrors.of(error));
+            case CloseSessionOutcome.Failed(var why) -> out.onError(EtcdError.of(why).exception());
+        }
+    }
+
+    /** {@link SessionInterceptor} has rejected the call unless it has all three headers. */
+    @Override
+    public void check(SessionCheckRequest request, StreamObserver<SessionCheckResponse> out) {
+        out.onNext(SessionCheckResponse.getDefaultInstance());
+        out.onCompleted();
+    }
+
+    /** Returns false after sending an error to {@code out}. */
+    private boolean isAuthenticated(CallContext call, StreamObserver<?> out) {
+        Refusal refusal = executor.checkAuthenticated(AuthenticationInterceptor.caller(call));
+        if (refusal != null) {
+            out.onError(EtcdError.of(refusal).exception());
+        }
+        return refusal == null;
+    }
+
+    private ResponseHeader header() {
+        return executor.header(executor.replica().store().revision());
+    }
+}
