@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Carries out membership changes. Each attempt reads the configuration and proposes the next one,
@@ -26,14 +27,20 @@ final class MembershipChanger {
     private final GrpcTransport transport;
     private final MemberEvents events;
     private final RequestGate gate;
+    private final long electionTimeoutNanos;
 
     MembershipChanger(
-            Node<?> node, GrpcTransport transport, MemberEvents events, RequestGate gate) {
+            Node<?> node,
+            GrpcTransport transport,
+            MemberEvents events,
+            RequestGate gate,
+            long electionTimeoutNanos) {
         this.self = node.status().self();
         this.node = node;
         this.transport = transport;
         this.events = events;
         this.gate = gate;
+        this.electionTimeoutNanos = electionTimeoutNanos;
     }
 
     CompletableFuture<Membership> execute(MembershipChange change, Duration timeout) {
@@ -123,7 +130,11 @@ final class MembershipChanger {
             }
             checkQuorum(current, next);
             loop.beginWrite();
+            // A forwarded change that a new leader never saw would use up the whole timeout.
+            ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
             return node.changeMembers(current, next)
+                    .copy()
+                    .completeOnTimeout(lost, 2 * electionTimeoutNanos, TimeUnit.NANOSECONDS)
                     .thenApply(outcome -> {
                         if (outcome instanceof ChangeOutcome.Changed && removesSelf()) {
                             return new Membership(next);

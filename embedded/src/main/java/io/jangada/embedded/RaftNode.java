@@ -105,7 +105,7 @@ public final class RaftNode<R> implements AutoCloseable {
         this.urls = settings.urls();
         this.requestTimeout = Duration.ofNanos(config.requestTimeout());
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
-        this.changer = new MembershipChanger(node, transport, events, gate);
+        this.changer = new MembershipChanger(node, transport, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
         transport.setRequestHandler(transfers::answer);
         settings.listeners().forEach(events::addListener);

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Gives each test a {@link TestCluster}, and closes it afterwards. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -32,6 +33,17 @@ abstract class ClusterTestBase {
         assertThat(failure).hasMessageContaining(message);
         assertThat(failure.reason()).isEqualTo(reason);
         return failure;
+    }
+
+    /** Repeats a request with a short timeout, which may end before its first attempt does. */
+    static RaftException awaitTimeout(Supplier<CompletableFuture<?>> request, String message) {
+        while (true) {
+            RaftException failure = TestCluster.failureOf(request.get());
+            if (String.valueOf(failure.getMessage()).contains(message)) {
+                assertThat(failure.reason()).isEqualTo(FailureReason.TIMED_OUT);
+                return failure;
+            }
+        }
     }
 
     static void assertRejected(RaftOutcome<Long> outcome, FailureReason reason) {

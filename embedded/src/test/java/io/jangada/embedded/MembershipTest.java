@@ -36,9 +36,8 @@ class MembershipTest extends ClusterTestBase {
         CompletableFuture<Membership> added = second.addMember(3, cluster.address(3));
         firstEvents.await("members [1, 2] [3]");
         RaftException late =
-                assertFails(
-                        second.addMember(3, cluster.address(3), Duration.ofSeconds(2)),
-                        FailureReason.TIMED_OUT,
+                awaitTimeout(
+                        () -> second.addMember(3, cluster.address(3), Duration.ofMillis(300)),
                         "it is not connected, so check that it was started with join");
         assertThat(late.mayHaveTakenEffect()).isTrue();
         assertThat(added).isNotDone();
@@ -104,7 +103,10 @@ class MembershipTest extends ClusterTestBase {
 
     @Test
     void anyMemberTransfersLeadershipAndRemovalKeepsMajority() throws IOException {
-        cluster.startFounders(3);
+        for (long id = 1; id <= 3; id++) {
+            // A transfer has one election timeout to succeed.
+            cluster.start(cluster.founder(id, 3).electionTimeout(Duration.ofSeconds(2)));
+        }
         RecordingListener events = new RecordingListener();
         cluster.node(1).addListener(events);
         cluster.add(1, 1);
@@ -122,13 +124,11 @@ class MembershipTest extends ClusterTestBase {
         cluster.add(1, 1);
         assertFails(cluster.node(1).transferLeadership(3), FailureReason.TIMED_OUT, "member 3");
         cluster.stop(1);
-        cluster.start(cluster.founder(1, 3).requestTimeout(Duration.ofSeconds(3)));
+        cluster.start(cluster.founder(1, 3).requestTimeout(Duration.ofSeconds(1)));
         cluster.node(1).awaitReady().join();
         RaftException unsafe =
-                assertFails(
-                        cluster.node(1).removeMember(2),
-                        FailureReason.TIMED_OUT,
-                        "the voters [3] are not connected");
+                awaitTimeout(
+                        () -> cluster.node(1).removeMember(2), "the voters [3] are not connected");
         assertThat(unsafe.mayHaveTakenEffect()).isFalse();
         assertThat(cluster.node(2).removeMember(3).join().voters()).containsExactly(1L, 2L);
     }

@@ -129,6 +129,7 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.stop(3);
 
         RaftNode<Long> rolledBack = cluster.start(cluster.founder(3, 3).directory(older));
+        TestCluster.await("the ruling", () -> rolledBack.status().stopReason().isPresent());
         assertFails(rolledBack.awaitReady(), FailureReason.STOPPED, "call readmitMember");
         TestCluster.await("the refusal", () -> first.status().refusedMembers().contains(3L));
         first.readmitMember(3).join();

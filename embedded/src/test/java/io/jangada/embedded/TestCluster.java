@@ -158,18 +158,13 @@ final class TestCluster implements AutoCloseable {
         return leader.get();
     }
 
-    /** Stops a member without a handover, as a crash would. */
-    void crash(long id) {
-        node(id).node().close();
-        stop(id);
-    }
-
     void stop(long id) {
         Objects.requireNonNull(running.remove(id)).close();
     }
 
     @Override
     public void close() {
+        running.values().forEach(node -> node.node().close()); // No one needs a handover.
         running.values().forEach(RaftNode::close);
     }
 }
