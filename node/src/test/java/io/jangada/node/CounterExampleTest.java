@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the README's example, and checks that the README shows this code. */
+/** Runs the first example of docs/node.md, and checks that the page shows this code. */
 class CounterExampleTest {
-    // README: begin
+    // Example: begin
     static class Counter implements StateMachine<Long> {
         private long sum;
 
@@ -40,7 +40,7 @@ class CounterExampleTest {
         return outcome; // Applied[index=3, result=42]
     }
 
-    // README: end
+    // Example: end
 
     @Test
     void threeMembersReplicateCounter(@TempDir Path dir) throws IOException {
@@ -51,14 +51,15 @@ class CounterExampleTest {
     }
 
     @Test
-    void readmeShowsThisCode() throws IOException {
+    void pageShowsThisCode() throws IOException {
         Path root = Path.of("..");
         String source =
                 Files.readString(
                         root.resolve("node/src/test/java/io/jangada/node/CounterExampleTest.java"));
-        String example = source.split("// README: begin\n", 2)[1].split("    // README: end", 2)[0];
+        String example =
+                source.split("// Example: begin\n", 2)[1].split("    // Example: end", 2)[0];
 
-        assertThat(Files.readString(root.resolve("README.md")))
+        assertThat(Files.readString(root.resolve("docs/node.md")))
                 .contains(example.stripTrailing().stripIndent());
     }
 }
