@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * sending messages and has failed all pending requests. The Jangada server halts the JVM; an
  * embedder should at least close the {@link Node}.
  *
- * <p>Both methods are called on the Raft thread.
+ * <p>All methods are called on the Raft thread.
  */
 @FunctionalInterface
 public interface Stop {
@@ -19,6 +19,12 @@ public interface Stop {
      * @param cause the exception behind the failure, if there is one
      */
     void fatal(String reason, @Nullable Throwable cause);
+
+    /**
+     * Called just before {@link #fatal}, if applying the command at {@code index} has thrown. After
+     * the member is closed, {@link StorageReader#readCommand} returns that command.
+     */
+    default void applyFailed(long index, Throwable cause) {}
 
     /**
      * Called at most once, when the cluster has committed a configuration without this member. The

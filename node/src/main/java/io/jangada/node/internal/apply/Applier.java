@@ -108,6 +108,8 @@ public final class Applier<R> implements Part {
     /** True once the state machine has thrown. The driver is notified and stops the member. */
     private boolean failed;
 
+    private volatile @Nullable Throwable applyFailure;
+    private volatile long failedIndex;
     private Activity activity = Activity.APPLYING;
     private long activityIndex;
 
@@ -262,11 +264,32 @@ public final class Applier<R> implements Part {
             }
         } catch (RuntimeException | VirtualMachineError thrown) {
             failed = true;
+            recordFailure(thrown);
             String what = activity.text + " " + activityIndex + " failed: " + describe(thrown);
             inbox.report(new DriverInbox.FatalError(what, thrown));
             return false;
+        } catch (Error thrown) {
+            recordFailure(thrown); // The thread's handler reports it.
+            throw thrown;
         }
         return worked;
+    }
+
+    private void recordFailure(Throwable thrown) {
+        if (activity == Activity.APPLYING && !isLibraryRefusal(thrown)) {
+            failedIndex = activityIndex;
+            applyFailure = thrown;
+        }
+    }
+
+    /** The index of the entry whose application threw {@code cause}, or else 0. Any thread. */
+    public long failedIndex(Throwable cause) {
+        return cause.equals(applyFailure) ? failedIndex : 0;
+    }
+
+    private static boolean isLibraryRefusal(Throwable thrown) {
+        return thrown instanceof UnsupportedVersionException
+                || thrown instanceof MissingCodecException;
     }
 
     private void setActivity(Activity next, long index) {
@@ -275,8 +298,7 @@ public final class Applier<R> implements Part {
     }
 
     private static String describe(Throwable thrown) {
-        if (thrown instanceof UnsupportedVersionException
-                || thrown instanceof MissingCodecException) {
+        if (isLibraryRefusal(thrown)) {
             return String.valueOf(thrown.getMessage());
         }
         return thrown instanceof OutOfMemoryError ? "out of memory" : thrown.toString();

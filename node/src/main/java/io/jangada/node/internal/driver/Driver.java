@@ -691,6 +691,9 @@ public final class Driver<R> implements Part {
         if (!stopped) {
             try {
                 stopAndFailRequests();
+                if (cause != null && applier.failedIndex(cause) > 0) {
+                    stop.applyFailed(applier.failedIndex(cause), cause);
+                }
             } finally { // Even if failing the requests ran out of memory.
                 stop.fatal(what, cause);
             }
