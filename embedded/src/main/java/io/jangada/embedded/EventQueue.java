@@ -19,6 +19,7 @@ final class EventQueue {
         MEMBERSHIP,
         ROLE,
         REMOVED,
+        APPLY_FAILED,
         FAILED
     }
 

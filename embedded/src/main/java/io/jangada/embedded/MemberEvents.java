@@ -91,6 +91,11 @@ final class MemberEvents implements NodeListener, Stop {
     }
 
     @Override
+    public void applyFailed(long index, Throwable cause) {
+        publish(new Event(Kind.APPLY_FAILED, listener -> listener.onApplyFailed(index, cause)));
+    }
+
+    @Override
     public void fatal(String reason, @Nullable Throwable cause) {
         String line = "member " + self.value() + " has failed: " + withLibraryAdvice(reason);
         synchronized (this) {

@@ -36,6 +36,13 @@ public interface RaftListener {
     default void onRemoved() {}
 
     /**
+     * The state machine threw {@code cause} when it applied the command at {@code index}. {@link
+     * #onFailed} follows. The command is committed; once the member is closed, {@link
+     * OfflineTools#readCommand} returns it.
+     */
+    default void onApplyFailed(long index, Throwable cause) {}
+
+    /**
      * This member has stopped, because a write or fsync failed, the state machine threw, or its
      * directory has lost data. Close it.
      *

@@ -19,7 +19,9 @@ import io.jangada.transport.GrpcTransport;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Objects;
@@ -45,9 +47,9 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>Every member accepts every request, and forwards it to the leader where that is needed. This
- * class is thread-safe, and only {@link #close} blocks. Futures complete on the {@linkplain
- * RaftNodeBuilder#executor executor}, so their callbacks may block. Cancelling a future does not
- * cancel its request.
+ * class is thread-safe, and only {@link #close} and backups block. Futures complete on the
+ * {@linkplain RaftNodeBuilder#executor executor}, so their callbacks may block. Cancelling a future
+ * does not cancel its request.
  *
  * <p>A proposal completes with a {@link RaftOutcome}, never with an exception. Every other request
  * fails with a {@link RaftException}, at the latest after the {@linkplain
@@ -75,6 +77,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final long electionTimeoutNanos;
     private final MembershipChanger changer;
     private final TransferForwarder transfers;
+    private final BackupSource backups;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -108,6 +111,9 @@ public final class RaftNode<R> implements AutoCloseable {
         this.changer = new MembershipChanger(node, transport, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
         transport.setRequestHandler(transfers::answer);
+        this.backups =
+                new BackupSource(
+                        node, gate, requestTimeout, cluster, storage.identity().clusterId());
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
     }
@@ -394,6 +400,42 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public void addListener(RaftListener listener) {
         events.addListener(Arguments.requireNonNull("listener", listener));
+    }
+
+    /**
+     * Writes a backup that includes every command acknowledged before this call. It works on any
+     * member that reaches a quorum, and commands continue meanwhile. See {@link
+     * RaftNodeBuilder#restore(Path)}.
+     *
+     * <p>The file is replaced atomically, is durable on return, and only its owner can read it.
+     * This call blocks, so the state machine and a read's function must not make it.
+     *
+     * @throws IOException if the file cannot be written or the state machine has no snapshots; or,
+     *     with a {@link RaftException} as its cause, if this member cannot serve a read
+     */
+    public BackupInfo backup(Path file) throws IOException {
+        return backups.writeTo(file, /* linearizable= */ true);
+    }
+
+    /** Like {@link #backup(Path)}, into a stream, which is flushed but not closed. */
+    public BackupInfo backup(OutputStream out) throws IOException {
+        return backups.writeTo(out, /* linearizable= */ true);
+    }
+
+    /**
+     * Like {@link #backup(Path)}, but needs no quorum: it saves what this member has applied,
+     * <b>which may lack acknowledged commands</b>. A member that has had no leader since its start
+     * has applied only its newest snapshot; see {@link BackupInfo#unappliedEntries}.
+     *
+     * @throws IOException also if this member has applied nothing
+     */
+    public BackupInfo backupLocal(Path file) throws IOException {
+        return backups.writeTo(file, /* linearizable= */ false);
+    }
+
+    /** Like {@link #backupLocal(Path)}, into a stream, which is flushed but not closed. */
+    public BackupInfo backupLocal(OutputStream out) throws IOException {
+        return backups.writeTo(out, /* linearizable= */ false);
     }
 
     /** Returns this member's id. */

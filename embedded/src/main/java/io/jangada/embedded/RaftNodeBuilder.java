@@ -333,15 +333,44 @@ public final class RaftNodeBuilder<R> {
      *     responds; the message says why
      */
     public RaftNode<R> start() throws IOException {
-        if (started) {
-            throw new IllegalStateException(
-                    "this builder has already started a member; every start needs a new builder"
-                            + " and a state machine in its initial state");
-        }
+        requireUnused();
         try (MemberStarter starter = new MemberStarter(settings())) {
             starter.open();
             started = true; // From here on the state machine may have applied commands.
             return starter.start(machine);
+        }
+    }
+
+    /**
+     * Creates this member's directory from a {@linkplain RaftNode#backup(Path) backup}, in place of
+     * {@link #start}. Restore the same file on every {@link #member}, and only then start them with
+     * new builders. They form a new cluster, whose ids and addresses may be any, and which refuses
+     * the members of the old one. Client sessions are not restored, and count as expired.
+     *
+     * <p>Nothing is written unless the file is intact, comes from a cluster with this builder's
+     * name, and can be loaded into this builder's state machine, which must then be discarded.
+     *
+     * @throws IllegalArgumentException if a setting is missing or contradicts another
+     * @throws IllegalStateException if this builder has already been used
+     * @throws IOException if the file is refused, or the directory is not empty or not writable
+     */
+    public BackupInfo restore(Path backup) throws IOException {
+        return restore(backup, RestoreOptions.DEFAULT);
+    }
+
+    /** Like {@link #restore(Path)}, with options that must be the same on every member. */
+    public BackupInfo restore(Path backup, RestoreOptions options) throws IOException {
+        requireUnused();
+        BackupRestorer restorer = new BackupRestorer(settings(), backup, options);
+        started = true; // From here on the state machine may hold the backup's state.
+        return restorer.restore(machine);
+    }
+
+    private void requireUnused() {
+        if (started) {
+            throw new IllegalStateException(
+                    "this builder has already started a member or restored a backup; every start"
+                            + " needs a new builder and a state machine in its initial state");
         }
     }
 

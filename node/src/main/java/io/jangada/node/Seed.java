@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.DeduplicationTable;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
@@ -20,7 +21,7 @@ import java.io.IOException;
 
 /**
  * Bootstraps a member's data directory from a snapshot, for example to restore a backup. The
- * member's log starts after a snapshot of term 1, by default at index 1. Give all members of the
+ * member's log starts after a snapshot, by default with index 1 and term 1. Give all members of the
  * new cluster the same state and the same configuration; they then behave as if each had applied
  * one committed entry.
  */
@@ -55,16 +56,15 @@ public final class Seed {
     public static void bootstrap(
             Disk disk, Identity identity, Members members, Image state, int clusterVersion)
             throws IOException {
-        bootstrap(disk, identity, members, state, clusterVersion, INDEX);
+        bootstrap(disk, identity, members, state, clusterVersion, new LogPosition(INDEX, TERM));
     }
 
     /**
      * Like {@link #bootstrap(Disk, Identity, Members, Image, int)}, for a log that starts after
-     * {@code index}. Use it for a state machine that relies on rising indexes, as for fencing
-     * tokens.
+     * {@code start}. Use it if clients rely on rising indexes or terms, as for fencing tokens.
      *
-     * @param index positive, and the same for all members
-     * @throws IllegalArgumentException if the version or the index is out of range
+     * @param start a positive index and term, the same for all members
+     * @throws IllegalArgumentException if the version or {@code start} is out of range
      */
     public static void bootstrap(
             Disk disk,
@@ -72,10 +72,11 @@ public final class Seed {
             Members members,
             Image state,
             int clusterVersion,
-            long index)
+            LogPosition start)
             throws IOException {
-        if (index <= 0) {
-            throw new IllegalArgumentException("index must be positive, was " + index);
+        if (start.index() <= 0 || start.term() <= 0) {
+            throw new IllegalArgumentException(
+                    "start must have a positive index and term, was " + start);
         }
         boolean singleMember = members.all().size() == 1;
         try (Image snapshot =
@@ -94,7 +95,7 @@ public final class Seed {
                                             + " directory");
                         }
                         new InitialSnapshotWriter(journal)
-                                .write(index, Codec.encode(members), snapshot);
+                                .write(start, Codec.encode(members), snapshot);
                     }
                 }
             }
@@ -120,8 +121,8 @@ public final class Seed {
             this.files = journal.snapshots();
         }
 
-        void write(long index, Bytes members, Image snapshot) throws IOException {
-            check(files.begin(index, TERM, members));
+        void write(LogPosition start, Bytes members, Image snapshot) throws IOException {
+            check(files.begin(start.index(), start.term(), members));
             for (Bytes chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
                 check(files.add(chunk));
             }

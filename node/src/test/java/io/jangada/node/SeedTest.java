@@ -3,6 +3,7 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -115,13 +116,20 @@ class SeedTest {
     }
 
     @Test
-    void logContinuesAfterIndexOfSeed() throws Exception {
+    void logContinuesAfterIndexAndTermOfSeed() throws Exception {
         Members alone = Members.of(new ServerId(1));
         Image state = Image.of(Bytes.utf8("state"));
-        Seed.bootstrap(FileDisk.open(directory(1)), identity(1), alone, state, 1, 5000);
+        Seed.bootstrap(
+                FileDisk.open(directory(1)),
+                identity(1),
+                alone,
+                state,
+                1,
+                new LogPosition(5000, 70));
         try (Node<String> one = start(1, alone, new ConcatenatingMachine(), new LocalNetwork())) {
             assertThat(one.propose(Bytes.utf8("+")).get(30, TimeUnit.SECONDS))
                     .isEqualTo(new Outcome.Applied<>(5002, "5002state+"));
+            assertThat(one.status().currentTerm()).isEqualTo(71);
         }
     }
 

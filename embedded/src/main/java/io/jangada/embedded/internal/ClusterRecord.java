@@ -65,6 +65,11 @@ public record ClusterRecord(
         }
     }
 
+    /** Returns this record after a new cluster with the id {@code next} was forced. */
+    public ClusterRecord withClusterId(long next) {
+        return new ClusterRecord(name, next, initialCluster, self, joined, addresses);
+    }
+
     /** The configuration that Raft starts with. A member that joined learns it from the log. */
     public Members initialConfiguration() {
         return joined

@@ -32,6 +32,16 @@ public final class DataDirectory implements Closeable {
     /** The file with the incarnation that each peer reported for its data directory. */
     public static final String PEERS = "peers";
 
+    /** A marker file that exists while a restore into the directory is unfinished. */
+    public static final String RESTORING = "restoring";
+
+    /** How the reason ends if {@link #RESTORING} exists. */
+    public static final String UNFINISHED_RESTORE =
+            "was not finished; delete the directory and restore again";
+
+    /** How the reason ends if forcing a new cluster was interrupted. */
+    public static final String UNFINISHED_FORCE = "call OfflineTools.forceNewCluster again";
+
     private static final String IDENTITY = "identity";
     private static final int RECORD_BYTES_MAX = 1 << 20;
 
@@ -77,6 +87,7 @@ public final class DataDirectory implements Closeable {
      * @throws IOException if the record is corrupt, or is missing from a directory with data
      */
     public static @Nullable ClusterRecord readRecord(Path path) throws IOException {
+        requireNoUnfinishedRestore(path);
         Path file = path.resolve(CLUSTER);
         if (!Files.exists(file)) {
             if (Files.exists(path.resolve(MEMBER).resolve(IDENTITY))) {
@@ -93,6 +104,17 @@ public final class DataDirectory implements Closeable {
         } catch (IllegalArgumentException | IllegalStateException invalid) {
             throw new IOException(file + " " + invalid.getMessage(), invalid);
         }
+    }
+
+    public static void requireNoUnfinishedRestore(Path path) throws IOException {
+        if (Files.exists(path.resolve(RESTORING))) {
+            throw new IOException("a restore into " + path + " " + UNFINISHED_RESTORE);
+        }
+    }
+
+    /** Replaces the storage's advice for operators of the server. */
+    public static String reword(String reason) {
+        return reason.replace("start it once more with --force-new-cluster", UNFINISHED_FORCE);
     }
 
     public Path path() {
@@ -117,7 +139,7 @@ public final class DataDirectory implements Closeable {
                 record.isOnlyMember(),
                 Limits.DEFAULT)) {
             case Opening.Refused(String reason) ->
-                    throw new IOException("directory " + path + ": " + reason);
+                    throw new IOException("directory " + path + ": " + reword(reason));
             case Opening.Recovered storage -> storage;
         };
     }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
  * Says where and when a backup was taken.
  *
  * @param index the last log entry that the state includes
+ * @param term the member's current term
  * @param lastLogIndex the last entry in the member's log, committed or not
  * @param createdAtMillis by the member's wall clock, since 1970
  * @param linearizable whether a quorum confirmed that the state was current
@@ -18,19 +19,23 @@ public record BackupHeader(
         long memberId,
         int clusterVersion,
         long index,
+        long term,
         long lastLogIndex,
         long createdAtMillis,
         boolean linearizable) {
-    private static final int FIXED_BYTES = 5 * Long.BYTES + Integer.BYTES + 1;
+    private static final int FIXED_BYTES = 6 * Long.BYTES + Integer.BYTES + 1;
 
     /** Leaves room to continue the log after a restore. */
     private static final long INDEX_MAX = 1L << 61;
+
+    /** A new member, whose term is 0, drops messages of terms above 2^40. */
+    private static final long TERM_MAX = 1L << 39;
 
     Bytes encode() {
         Bytes name = Bytes.utf8(clusterName);
         ByteBuffer to = ByteBuffer.allocate(FIXED_BYTES + name.size());
         to.putLong(clusterId).putLong(memberId).putInt(clusterVersion);
-        to.putLong(index).putLong(lastLogIndex).putLong(createdAtMillis);
+        to.putLong(index).putLong(term).putLong(lastLogIndex).putLong(createdAtMillis);
         name.writeTo(to.put((byte) (linearizable ? 1 : 0)));
         return Bytes.owned(to.array());
     }
@@ -49,9 +54,13 @@ public record BackupHeader(
                         from.getLong(),
                         from.getLong(),
                         from.getLong(),
+                        from.getLong(),
                         from.get() != 0);
         if (header.index <= 0 || header.index > INDEX_MAX) {
             throw new InvalidBackupException("the header has the invalid index " + header.index);
+        }
+        if (header.term <= 0 || header.term > TERM_MAX) {
+            throw new InvalidBackupException("the header has the invalid term " + header.term);
         }
         return header;
     }

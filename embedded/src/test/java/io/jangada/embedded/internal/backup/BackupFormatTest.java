@@ -27,7 +27,7 @@ final class BackupFormatTest {
     private static final BackupHeader HEADER = header(2, 7);
 
     private static BackupHeader header(int clusterVersion, long index) {
-        return new BackupHeader("bank", 0xc1, 3, clusterVersion, index, 9, 1000, true);
+        return new BackupHeader("bank", 0xc1, 3, clusterVersion, index, 4, 9, 1000, true);
     }
 
     private static byte[] write(BackupHeader header, byte[] state) throws IOException {
@@ -65,11 +65,12 @@ final class BackupFormatTest {
         String file =
                 """
                 6a616e676164614d00000001
-                0000003100000000000000c10000000000000003000000020000000000000007
-                000000000000000900000000000003e80162616e6b908c5f67
+                0000003900000000000000c10000000000000003000000020000000000000007
+                0000000000000004000000000000000900000000000003e80162616e6b19c903
+                d8
                 00000005737461746570c2d017
                 000000006d13c27d
-                56fdab638026610b638b159931398a555e583b44841328702bb892a49bafdd65
+                20092cd2764d0daffb948d3befee0cf075c0ef5377343b74e9e34db9024c4fb1
                 """;
         assertThat(read(HexFormat.of().parseHex(file.replaceAll("\\s", ""))))
                 .asString()
@@ -95,7 +96,7 @@ final class BackupFormatTest {
         byte[] file = write(HEADER, state(100_000));
         file[1000] ^= 1;
         BackupReader reader = new BackupReader(new ByteArrayInputStream(file));
-        assertThatThrownBy(reader::next).hasMessage("the block at offset 69 is corrupt");
+        assertThatThrownBy(reader::next).hasMessage("the block at offset 77 is corrupt");
     }
 
     @Test

@@ -1,0 +1,179 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.ClusterRecord;
+import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.backup.BackupReader;
+import io.jangada.node.Image;
+import io.jangada.node.Seed;
+import io.jangada.node.StateMachine;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.DurableText;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Creates the data directory of one founding member of a new cluster from a backup. */
+final class BackupRestorer {
+    /** What an unused directory may hold: the lock of a failed start, or a file system's own. */
+    private static final Set<String> HARMLESS_FILES = Set.of("lock", "lost+found");
+
+    private final MemberSettings settings;
+    private final Path directory;
+    private final Path file;
+    private final RestoreOptions options;
+
+    BackupRestorer(MemberSettings settings, Path file, RestoreOptions options) {
+        this.settings = settings;
+        this.directory = settings.directory();
+        this.file = Arguments.requireNonNull("backup", file);
+        this.options = Arguments.requireNonNull("options", options);
+        if (settings.founders().urls().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "restore requires member for every member of the new cluster");
+        }
+    }
+
+    /** Writes nothing until the backup has proved intact and {@code machine} has loaded it. */
+    BackupInfo restore(StateMachine<?> machine) throws IOException {
+        requireEmpty();
+        BackupReport report = BackupReport.of(file);
+        BackupInfo backup = report.requireSound();
+        checkMatchesSettings(backup);
+        report.loadInto(machine).requireSound();
+        try (DataDirectory locked = DataDirectory.lock(directory)) {
+            requireEmpty(); // A member may have run here since the first check.
+            try {
+                write(locked, backup);
+            } catch (IOException | RuntimeException failure) {
+                throw undo(failure);
+            }
+        }
+        return backup;
+    }
+
+    private void requireEmpty() throws IOException {
+        if (!Files.exists(directory)) {
+            return;
+        }
+        if (!Files.isDirectory(directory)) {
+            throw new IOException("cannot restore into " + directory + ": it is not a directory");
+        }
+        DataDirectory.requireNoUnfinishedRestore(directory);
+        try (Stream<Path> files = Files.list(directory)) {
+            if (!files.allMatch(each -> HARMLESS_FILES.contains(each.getFileName().toString()))) {
+                throw new IOException(
+                        "directory %s is not empty, and a restore never overwrites data; move it away or choose another"
+                                .formatted(directory));
+            }
+        }
+    }
+
+    private void checkMatchesSettings(BackupInfo backup) throws IOException {
+        String expected = Objects.requireNonNullElse(options.sourceCluster(), settings.cluster());
+        if (!backup.cluster().equals(expected)) {
+            throw new IOException(
+                    "backup %s is of cluster %s, not \"%s\"; if it is the right file, name its cluster with RestoreOptions.withSourceCluster"
+                            .formatted(file, Arguments.quote(backup.cluster()), expected));
+        }
+        if (backup.clusterVersion() > settings.versions().allowed()) {
+            throw new IOException(
+                    "backup %s has cluster version %d, but maxClusterVersion is %d"
+                            .formatted(
+                                    file, backup.clusterVersion(), settings.versions().allowed()));
+        }
+    }
+
+    private void write(DataDirectory locked, BackupInfo backup) throws IOException {
+        Path marker = directory.resolve(DataDirectory.RESTORING);
+        DurableText.write(marker, backup + "\n");
+        ClusterRecord record =
+                ClusterRecord.founding(
+                        settings.cluster(),
+                        clusterId(backup),
+                        settings.config().self(),
+                        settings.founders());
+        locked.writeRecord(record);
+        try (InputStream in = Files.newInputStream(file)) {
+            Image state = new VerifiedState(new BackupReader(in), backup);
+            Disk disk = locked.openMemberDisk();
+            Seed.bootstrap(
+                    disk,
+                    record.expectedIdentity(),
+                    record.initialConfiguration(),
+                    state,
+                    backup.clusterVersion(),
+                    new LogPosition(
+                            backup.index() + options.skippedIndexes(),
+                            backup.term() + options.skippedTerms()));
+        }
+        Files.delete(marker);
+        DurableText.force(directory);
+    }
+
+    /** Members have the same id only if they start with the same state at the same index. */
+    private long clusterId(BackupInfo backup) {
+        return ClusterRecord.digest(
+                "%s %s %d %d %s"
+                        .formatted(
+                                settings.cluster(),
+                                backup.sha256(),
+                                options.skippedIndexes(),
+                                options.skippedTerms(),
+                                options.token()));
+    }
+
+    /** Deletes what {@link #write} has created, the marker last. */
+    private IOException undo(Exception cause) {
+        String failed = "the restore into directory " + directory + " failed: " + cause;
+        try {
+            for (String name :
+                    List.of(DataDirectory.MEMBER, DataDirectory.CLUSTER, DataDirectory.RESTORING)) {
+                DurableText.force(directory);
+                deleteTree(directory.resolve(name + ".new"));
+                deleteTree(directory.resolve(name));
+            }
+            return new IOException(failed, cause);
+        } catch (IOException | UncheckedIOException undeleted) {
+            cause.addSuppressed(undeleted);
+            return new IOException(failed + "; delete the directory and restore again", cause);
+        }
+    }
+
+    private static void deleteTree(Path root) throws IOException {
+        if (Files.exists(root)) {
+            try (Stream<Path> tree = Files.walk(root)) {
+                for (Path each : tree.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
+            }
+        }
+    }
+
+    /** The state in the file, which must still be the backup that was checked. */
+    private record VerifiedState(BackupReader reader, BackupInfo expected) implements Image {
+        @Override
+        public @Nullable Bytes next() {
+            try {
+                Bytes piece = reader.next();
+                if (piece == null && !reader.finish().sha256().equals(expected.sha256())) {
+                    throw new IOException("the backup file was replaced during the restore");
+                }
+                return piece;
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+        }
+    }
+}

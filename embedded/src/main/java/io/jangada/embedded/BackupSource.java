@@ -1,0 +1,140 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.backup.BackupHeader;
+import io.jangada.embedded.internal.backup.BackupSummary;
+import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.node.Image;
+import io.jangada.node.ImageOutcome;
+import io.jangada.node.Node;
+import io.jangada.node.Reason;
+import io.jangada.raft.Status;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/** Takes backups of a running member, on the calling thread. */
+final class BackupSource {
+    private final Node<?> node;
+    private final RequestGate gate;
+    private final Duration requestTimeout;
+    private final String clusterName;
+    private final long clusterId;
+
+    private interface Sink {
+        BackupSummary write(BackupHeader header, Image state) throws IOException;
+    }
+
+    BackupSource(
+            Node<?> node,
+            RequestGate gate,
+            Duration requestTimeout,
+            String clusterName,
+            long clusterId) {
+        this.node = node;
+        this.gate = gate;
+        this.requestTimeout = requestTimeout;
+        this.clusterName = clusterName;
+        this.clusterId = clusterId;
+    }
+
+    BackupInfo writeTo(Path file, boolean linearizable) throws IOException {
+        Arguments.requireNonNull("file", file);
+        return take(linearizable, (header, state) -> BackupWriter.write(header, state, file));
+    }
+
+    BackupInfo writeTo(OutputStream out, boolean linearizable) throws IOException {
+        Arguments.requireNonNull("out", out);
+        return take(linearizable, (header, state) -> BackupWriter.write(header, state, out));
+    }
+
+    private BackupInfo take(boolean linearizable, Sink sink) throws IOException {
+        if (linearizable) {
+            // Not through the gate's executor, whose only thread may be the caller.
+            await(
+                    RetryLoop.<Long>run(
+                            requestTimeout, gate::stopped, loop -> RetryLoop.readBarrier(node)),
+                    "; backupLocal needs no quorum");
+        }
+        while (true) {
+            int version = node.clusterVersion();
+            ImageOutcome.Taken taken = captureState();
+            try (Image state = taken.image()) {
+                // If the version rose meanwhile, it is unknown which one the state belongs to.
+                if (version == node.clusterVersion()) {
+                    return new BackupInfo(
+                            sink.write(header(taken.index(), version, linearizable), state));
+                }
+            } catch (UncheckedIOException unreadable) {
+                throw new IOException(
+                        "no backup was taken: " + unreadable.getMessage(), unreadable);
+            }
+        }
+    }
+
+    private BackupHeader header(long index, int version, boolean linearizable) throws IOException {
+        if (index == 0) {
+            throw new IOException(
+                    "no backup was taken: this member has applied nothing since its start, so the"
+                            + " backup would be empty; stop it and copy its directory instead");
+        }
+        Status status = node.status();
+        return new BackupHeader(
+                clusterName,
+                clusterId,
+                status.self().value(),
+                version,
+                index,
+                Math.max(1, status.currentTerm()), // The status may lag behind the apply thread.
+                Math.max(index, status.lastLogIndex()),
+                System.currentTimeMillis(),
+                linearizable);
+    }
+
+    private ImageOutcome.Taken captureState() throws IOException {
+        CompletableFuture<ImageOutcome> request = node.snapshot();
+        try {
+            return switch (await(request, "")) {
+                case ImageOutcome.Taken taken -> taken;
+                case ImageOutcome.Refused(Reason why) -> throw failure(RaftException.of(why), "");
+                case ImageOutcome.None none ->
+                        throw new IOException(
+                                "no backup was taken: the state machine does not support"
+                                        + " snapshots");
+            };
+        } catch (InterruptedIOException interrupted) {
+            var unused = request.thenAccept(BackupSource::discard);
+            throw interrupted;
+        }
+    }
+
+    private static void discard(ImageOutcome outcome) {
+        if (outcome instanceof ImageOutcome.Taken taken) {
+            taken.image().close();
+        }
+    }
+
+    private static IOException failure(Throwable cause, String advice) {
+        boolean stopped =
+                cause instanceof RaftException raft && raft.reason() == FailureReason.STOPPED;
+        return new IOException(
+                "no backup was taken: " + cause.getMessage() + (stopped ? "" : advice), cause);
+    }
+
+    private static <T> T await(CompletableFuture<T> future, String advice) throws IOException {
+        try {
+            return future.get();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("no backup was taken: the thread was interrupted");
+        } catch (ExecutionException failed) {
+            throw failure(Objects.requireNonNullElse(failed.getCause(), failed), advice);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.ClusterRecord;
+import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Inspection;
+import io.jangada.raft.Entries;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The result of {@link OfflineTools#verify}. {@link #toString} gives a readable report that says
+ * what to do about each finding. A figure that cannot be read is 0.
+ */
+public final class DirectoryReport {
+    /**
+     * Orders the members of one cluster by how up to date their logs are: by {@link #lastTerm}, and
+     * then by {@link #lastIndex} (Raft thesis §3.6.1). The greatest is the best survivor.
+     */
+    public static final Comparator<DirectoryReport> BY_LOG =
+            Comparator.comparingLong(DirectoryReport::lastTerm)
+                    .thenComparingLong(DirectoryReport::lastIndex);
+
+    private final Path directory;
+    private final @Nullable ClusterRecord record;
+    private final Inspection storage;
+    private final boolean snapshotLoaded;
+    private final List<Finding> findings;
+
+    DirectoryReport(
+            Path directory,
+            @Nullable ClusterRecord record,
+            Inspection storage,
+            boolean snapshotLoaded,
+            List<Finding> findings) {
+        this.directory = directory;
+        this.record = record;
+        this.storage = storage;
+        this.snapshotLoaded = snapshotLoaded;
+        this.findings = List.copyOf(findings);
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Returns the cluster's id in hexadecimal. A restore or a forced new cluster changes it. */
+    public String clusterId() {
+        Identity identity = storage.identity();
+        return Long.toHexString(identity == null ? 0 : identity.clusterId());
+    }
+
+    /** Returns the member that the directory belongs to. */
+    public long memberId() {
+        Identity identity = storage.identity();
+        return identity == null ? 0 : identity.memberId().value();
+    }
+
+    /** Returns the index of the last entry that the member can use without help from a peer. */
+    public long lastIndex() {
+        Inspection.Place usable = storage.usable();
+        return usable == null ? 0 : usable.index();
+    }
+
+    /** Returns the term of the entry at {@link #lastIndex}. */
+    public long lastTerm() {
+        Inspection.Place usable = storage.usable();
+        return usable == null ? 0 : usable.term();
+    }
+
+    /** Returns the last index that the newest intact snapshot includes, or 0 if there is none. */
+    public long snapshotIndex() {
+        return storage.snapshots().isEmpty() ? 0 : storage.snapshots().getLast().index();
+    }
+
+    /** Returns everything that was found, including what an ordinary crash leaves behind. */
+    public List<Finding> findings() {
+        return findings;
+    }
+
+    /** Returns whether no finding {@linkplain Finding#isCorruption is corruption}. */
+    public boolean isSound() {
+        return findings.stream().noneMatch(Finding::isCorruption);
+    }
+
+    /** Returns whether a member would start on this directory. Its peers may still refuse it. */
+    public boolean canStart() {
+        return findings.stream().noneMatch(finding -> finding.effect() == Finding.Effect.REFUSED);
+    }
+
+    @Override
+    public String toString() {
+        ReportText text = new ReportText(directory);
+        if (storage.identity() != null) {
+            text.add("cluster", record == null ? "unknown" : record.name());
+            text.add("cluster id", clusterId());
+            text.add("member", memberId());
+        }
+        Entries log = storage.log();
+        if (log != null) {
+            text.add("last entry", "term %d, index %d".formatted(lastTerm(), lastIndex()));
+            text.add("log", log.isEmpty() ? "empty" : "index " + log.first() + " to " + log.last());
+            text.add("snapshot", describeSnapshot());
+            text.add("configuration", describeConfiguration());
+        }
+        for (Finding finding : findings) {
+            text.add(finding.isCorruption() ? "DAMAGED" : "note", finding.what());
+            if (finding.effect() != Finding.Effect.NOTED) {
+                text.add("", "at the next start: " + finding.atNextStart());
+                text.add("", "what to do: " + finding.advice(remedy(finding)));
+            }
+        }
+        return text.finish(isSound());
+    }
+
+    private String describeSnapshot() {
+        return snapshotIndex() == 0
+                ? "none"
+                : "up to index " + snapshotIndex() + (snapshotLoaded ? ", and it loads" : "");
+    }
+
+    private String describeConfiguration() {
+        Members members = storage.members();
+        if (members == null) {
+            members = record == null ? Members.NONE : record.initialConfiguration();
+        }
+        return "voters "
+                + ids(members.voters())
+                + (members.isJoint() ? ", previous voters " + ids(members.outgoing()) : "")
+                + (members.learners().isEmpty() ? "" : ", learners " + ids(members.learners()));
+    }
+
+    private static List<Long> ids(Collection<ServerId> members) {
+        return members.stream().map(ServerId::value).toList();
+    }
+
+    private String remedy(Finding finding) {
+        String what = finding.what();
+        if (what.endsWith(DataDirectory.UNFINISHED_RESTORE)) {
+            return "delete the directory and restore again";
+        }
+        if (what.endsWith(DataDirectory.UNFINISHED_FORCE)) {
+            return "repeat that call";
+        }
+        if (what.startsWith(directory.resolve(DataDirectory.PEERS).toString())) {
+            return "delete that file; the member will create it again";
+        }
+        if (what.matches("(?s)the snapshot at index \\d+ cannot be loaded: .*")) {
+            return "use a version of the application that reads this snapshot";
+        }
+        return storage.isOnlyMember(record != null && record.isOnlyMember())
+                ? "restore a backup"
+                : "remove the member, and add one with a new id and an empty directory";
+    }
+}

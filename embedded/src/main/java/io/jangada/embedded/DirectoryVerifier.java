@@ -1,0 +1,91 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.ClusterRecord;
+import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.node.StateMachine;
+import io.jangada.node.StorageReader;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Inspection;
+import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.IncarnationFile;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads a stopped member's directory as a start would, without changing it. */
+final class DirectoryVerifier {
+    private DirectoryVerifier() {}
+
+    static DirectoryReport verify(Path directory, @Nullable StateMachine<?> machine)
+            throws IOException {
+        try (Disk disk = openReadOnly(directory)) {
+            List<Finding> findings = new ArrayList<>();
+            ClusterRecord record = null;
+            try {
+                record = DataDirectory.readRecord(directory);
+            } catch (IOException unusable) {
+                findings.add(refusal(unusable));
+            }
+            Inspection storage = inspect(disk, record);
+            for (Finding finding : storage.findings()) {
+                findings.add(new Finding(finding.effect(), DataDirectory.reword(finding.what())));
+            }
+            try {
+                IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
+            } catch (IOException unusable) {
+                findings.add(refusal(unusable));
+            }
+            StorageReader reader = new StorageReader(disk, storage);
+            reader.checkBoots(findings::add);
+            boolean loaded = machine != null && reader.loadNewestSnapshot(machine, findings::add);
+            return new DirectoryReport(directory, record, storage, loaded, findings);
+        }
+    }
+
+    static Bytes readCommand(Path directory, long index) throws IOException {
+        try (Disk disk = openReadOnly(directory)) {
+            Inspection storage = inspect(disk, DataDirectory.readRecord(directory));
+            return new StorageReader(disk, storage).readCommand(index);
+        }
+    }
+
+    /** Refuses a path that is mistyped, so that no caller creates or reports an empty member. */
+    static Disk openReadOnly(Path directory) throws IOException {
+        if (Files.isRegularFile(Arguments.requireNonNull("directory", directory))) {
+            throw new IOException(
+                    directory + " is a file, not a data directory; verifyBackup checks a backup");
+        }
+        Path member = directory.resolve(DataDirectory.MEMBER);
+        if (!Files.isDirectory(member)) {
+            DataDirectory.requireNoUnfinishedRestore(directory);
+            throw new IOException(
+                    "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
+                            .formatted(directory, DataDirectory.MEMBER));
+        }
+        return ReadOnlyDisk.open(member, (file, bytes) -> {});
+    }
+
+    static Inspection inspect(Disk disk, @Nullable ClusterRecord record) throws IOException {
+        try {
+            return record == null
+                    ? Inspection.of(disk, null, false)
+                    : Inspection.of(disk, record.expectedIdentity(), record.isOnlyMember());
+        } catch (Disk.InUse running) {
+            throw new IOException(running.getMessage() + "; stop the member first", running);
+        } catch (OverlappingFileLockException reading) {
+            throw new IOException("another thread is reading the directory", reading);
+        }
+    }
+
+    private static Finding refusal(IOException cause) {
+        return new Finding(Finding.Effect.REFUSED, String.valueOf(cause.getMessage()));
+    }
+}

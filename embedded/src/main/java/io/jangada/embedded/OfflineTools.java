@@ -1,0 +1,87 @@
+package io.jangada.embedded;
+
+import io.jangada.node.StateMachine;
+import io.jangada.raft.Bytes;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Operations on backup files and on the data directory of a stopped member. All methods block, and
+ * only {@link #forceNewCluster} changes anything. For backups and restores, see {@link
+ * RaftNode#backup(Path)} and {@link RaftNodeBuilder#restore(Path)}.
+ */
+public final class OfflineTools {
+    private OfflineTools() {}
+
+    /**
+     * Reads everything that the member's next start would read. Damage is reported as findings.
+     *
+     * @throws IOException if this is not a data directory, or a member is running on it
+     */
+    public static DirectoryReport verify(Path directory) throws IOException {
+        return DirectoryVerifier.verify(directory, null);
+    }
+
+    /**
+     * Like {@link #verify(Path)}, and also loads the newest snapshot into {@code machine}, if there
+     * is one. The commands after the snapshot are not applied.
+     *
+     * @param machine a state machine that no member uses
+     */
+    public static DirectoryReport verify(Path directory, StateMachine<?> machine)
+            throws IOException {
+        return DirectoryVerifier.verify(directory, Arguments.requireNonNull("machine", machine));
+    }
+
+    /**
+     * Checks every byte of a backup. A damaged or foreign file is reported as a finding.
+     *
+     * @throws IOException if the file cannot be read
+     */
+    public static BackupReport verifyBackup(Path file) throws IOException {
+        return BackupReport.of(Arguments.requireNonNull("file", file));
+    }
+
+    /**
+     * Like {@link #verifyBackup(Path)}, and also loads an intact backup into {@code machine}.
+     *
+     * @param machine a state machine that no member uses
+     */
+    public static BackupReport verifyBackup(Path file, StateMachine<?> machine) throws IOException {
+        Arguments.requireNonNull("machine", machine);
+        return verifyBackup(file).loadInto(machine);
+    }
+
+    /**
+     * Returns the command at {@code index} of a stopped member's log, as {@link StateMachine#apply}
+     * receives it. Use it to find out which command made the state machine throw.
+     *
+     * @throws IOException if a member is running on the directory, or its log has no command there
+     */
+    public static Bytes readCommand(Path directory, long index) throws IOException {
+        return DirectoryVerifier.readCommand(directory, index);
+    }
+
+    /**
+     * Makes a stopped member the only member of a new cluster, after a majority is gone for good.
+     * Every entry in its log counts as committed, and <b>commands that only other members had are
+     * lost</b>. Choose the survivor with {@link #verify(Path)} and {@link DirectoryReport#BY_LOG}.
+     * Then start it with its usual settings, and add members with new ids and empty directories.
+     *
+     * <p>The cluster gets a new, random id, so it refuses the old members. The two ids confirm
+     * which member is meant, and make the call succeed only once: afterwards it throws and changes
+     * nothing. If it is interrupted, repeat it.
+     *
+     * @param clusterId the {@link DirectoryReport#clusterId} of the cluster to leave
+     * @param memberId the survivor's id
+     * @return the id of the new cluster
+     * @throws IOException if an id does not match, or the directory is in use, has no data or is
+     *     too damaged to start
+     */
+    public static String forceNewCluster(Path directory, String clusterId, long memberId)
+            throws IOException {
+        return Long.toHexString(
+                new QuorumRecovery(directory, clusterId, memberId).forceNewCluster());
+    }
+}

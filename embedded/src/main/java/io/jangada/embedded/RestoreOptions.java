@@ -1,0 +1,87 @@
+package io.jangada.embedded;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+
+/**
+ * The options of {@link RaftNodeBuilder#restore(Path, RestoreOptions)}. Use the same ones on every
+ * member. Instances are immutable.
+ */
+public final class RestoreOptions {
+    /** No token and no skipped indexes or terms, from a cluster with the same name. */
+    public static final RestoreOptions DEFAULT = new RestoreOptions(null, "", 0, 0);
+
+    private static final long SKIPPED_INDEXES_MAX = 1L << 48;
+    private static final long SKIPPED_TERMS_MAX = 1L << 32;
+
+    private final @Nullable String sourceCluster;
+    private final String token;
+    private final long skippedIndexes;
+    private final long skippedTerms;
+
+    private RestoreOptions(
+            @Nullable String sourceCluster, String token, long skippedIndexes, long skippedTerms) {
+        this.sourceCluster = sourceCluster;
+        this.token = token;
+        this.skippedIndexes = skippedIndexes;
+        this.skippedTerms = skippedTerms;
+    }
+
+    /** Expects a backup of the cluster {@code name}, to restore it under another name. */
+    public RestoreOptions withSourceCluster(String name) {
+        return new RestoreOptions(
+                RaftNodeBuilder.requireClusterName(name), token, skippedIndexes, skippedTerms);
+    }
+
+    /**
+     * Makes the new cluster's id depend on {@code token}, such as today's date. Restoring one file
+     * twice with the same members and options gives the same id; another token keeps out the
+     * directories of the earlier attempt.
+     */
+    public RestoreOptions withToken(String token) {
+        return new RestoreOptions(
+                sourceCluster,
+                Arguments.requireNonNull("token", token),
+                skippedIndexes,
+                skippedTerms);
+    }
+
+    /**
+     * Continues the log {@code count} indexes after the backup's, up to 2<sup>48</sup>. If clients
+     * remember indexes, as fencing tokens for example, skip more than the old cluster can have used
+     * since the backup.
+     */
+    public RestoreOptions withSkippedIndexes(long count) {
+        return new RestoreOptions(
+                sourceCluster,
+                token,
+                Arguments.requireRange("skippedIndexes", count, 0, SKIPPED_INDEXES_MAX),
+                skippedTerms);
+    }
+
+    /** Like {@link #withSkippedIndexes}, for terms, and up to 2<sup>32</sup>. */
+    public RestoreOptions withSkippedTerms(long count) {
+        return new RestoreOptions(
+                sourceCluster,
+                token,
+                skippedIndexes,
+                Arguments.requireRange("skippedTerms", count, 0, SKIPPED_TERMS_MAX));
+    }
+
+    @Nullable String sourceCluster() {
+        return sourceCluster;
+    }
+
+    String token() {
+        return token;
+    }
+
+    long skippedIndexes() {
+        return skippedIndexes;
+    }
+
+    long skippedTerms() {
+        return skippedTerms;
+    }
+}

@@ -1,0 +1,100 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.jangada.node.session.RequestId;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Backups of running members, and the clusters that are restored from them. */
+@Tag("long")
+final class BackupRestoreTest extends ClusterTestBase {
+    private static final Duration SHORT = Duration.ofSeconds(1);
+
+    @Test
+    void restoredClusterHasTheStateAndRefusesOldMembersAndSessions() throws IOException {
+        Path file = root.resolve("backup");
+        cluster.startFounders(3);
+        cluster.add(1, 5);
+        TestCluster.await(
+                "cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        RaftSession<Long> session = cluster.node(1).openSession().join();
+        assertThat(session.propose(Counter.add(2)).join().orElseThrow()).isEqualTo(7);
+        BackupInfo backup = cluster.node(2).backup(file);
+        assertThat(backup.isLinearizable()).isTrue();
+        assertThat(backup.clusterVersion()).isEqualTo(2);
+        cluster.add(3, 100);
+        for (long id = 1; id <= 3; id++) {
+            cluster.stop(id);
+        }
+
+        for (long id = 1; id <= 2; id++) {
+            Path restored = root.resolve("restored-" + id);
+            assertThat(cluster.founder(id, 3).directory(restored).restore(file)).isEqualTo(backup);
+            cluster.start(cluster.founder(id, 3).directory(restored));
+        }
+        RaftNode<Long> old = cluster.start(cluster.founder(3, 3).requestTimeout(SHORT));
+
+        assertThat(cluster.add(1, 1)).isEqualTo(8);
+        assertThat(cluster.node(1).status().appliedIndex()).isGreaterThan(backup.index());
+        assertThat(old.propose(Counter.add(1000)).join()).isInstanceOf(RaftOutcome.Rejected.class);
+        RequestId retry = new RequestId(session.id(), 1, 1);
+        TestCluster.await(
+                "the retry is refused",
+                () ->
+                        cluster.node(2).propose(retry, Counter.add(2)).join()
+                                        instanceof RaftOutcome.Rejected<Long> rejected
+                                && rejected.reason() == FailureReason.SESSION_EXPIRED);
+
+        // "Replace a member" in docs/embedded-operations.md.
+        cluster.stop(3);
+        cluster.node(1).removeMember(3).join();
+        var added = cluster.node(1).addMember(4, cluster.address(3));
+        cluster.start(cluster.builder(4).join(cluster.address(1)).listen(cluster.address(3)));
+        assertThat(added.join().voters()).containsExactly(1L, 2L, 4L);
+        assertThat(cluster.sum(4)).isEqualTo(8);
+    }
+
+    @Test
+    void memberWithoutQuorumTakesOnlyALocalBackup() throws IOException {
+        Path file = root.resolve("backup");
+        RaftNode<Long> survivor = cluster.start(cluster.founder(1, 2).requestTimeout(SHORT));
+        assertThatIOException()
+                .isThrownBy(() -> survivor.backupLocal(file))
+                .withMessageContaining("the backup would be empty");
+        cluster.start(cluster.founder(2, 2));
+        cluster.add(2, 5);
+        survivor.awaitReady().join();
+        cluster.stop(2);
+
+        assertThatIOException()
+                .isThrownBy(() -> survivor.backup(file))
+                .withMessageEndingWith("backupLocal needs no quorum")
+                .withCauseInstanceOf(RaftException.class);
+        assertThat(file).doesNotExist();
+        BackupInfo backup;
+        try (OutputStream out = Files.newOutputStream(file)) {
+            backup = survivor.backupLocal(out);
+        }
+        assertThat(backup.isLinearizable()).isFalse();
+
+        RestoreOptions options =
+                RestoreOptions.DEFAULT
+                        .withSourceCluster("test")
+                        .withSkippedIndexes(1_000_000)
+                        .withSkippedTerms(1000);
+        cluster.builder(7).cluster("copy").member(7, cluster.address(7)).restore(file, options);
+        RaftNode<Long> copy = cluster.start(cluster.builder(7).cluster("copy"));
+        assertThat(cluster.add(7, 1)).isEqualTo(6);
+        assertThat(copy.status().appliedIndex()).isGreaterThan(backup.index() + 1_000_000);
+        assertThat(copy.status().term()).isGreaterThan(backup.term() + 1000);
+    }
+}

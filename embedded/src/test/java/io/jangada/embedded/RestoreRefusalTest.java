@@ -1,0 +1,162 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.backup.BackupHeader;
+import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.node.Image;
+import io.jangada.node.storage.Finding;
+import io.jangada.raft.Bytes;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The files and directories that a restore refuses, and the reports on those files. */
+@Tag("long")
+final class RestoreRefusalTest {
+    @TempDir private Path folder;
+    private TestCluster cluster;
+    private Path file;
+    private Path directory;
+
+    @BeforeEach
+    void writeIntactBackup() throws IOException {
+        cluster = new TestCluster(folder);
+        directory = cluster.directory(1);
+        file = folder.resolve("backup");
+        writeBackup(file, "test", sum(5));
+    }
+
+    static Bytes sum(long sum) {
+        return Bytes.owned(ByteBuffer.allocate(Long.BYTES).putLong(sum).array());
+    }
+
+    static void writeBackup(Path file, String cluster, Bytes state) throws IOException {
+        BackupWriter.write(
+                new BackupHeader(cluster, 1, 1, 2, 9, 4, 9, 0, true), Image.of(state), file);
+    }
+
+    private void assertRefused(RaftNodeBuilder<Long> builder, String why) {
+        assertThatIOException().isThrownBy(() -> builder.restore(file)).withMessageContaining(why);
+        assertThat(directory).doesNotExist();
+    }
+
+    @Test
+    void verifiesAndLoadsAnIntactBackup() throws IOException {
+        Counter counter = new Counter();
+        BackupReport report = OfflineTools.verifyBackup(file, counter);
+        assertThat(report.findings()).isEmpty();
+        assertThat(report.info().orElseThrow().index()).isEqualTo(9);
+        assertThat(report.toString()).contains("at index 9, cluster version 2").endsWith("sound");
+        assertThat(counter.sum()).isEqualTo(5);
+    }
+
+    @Test
+    void refusesTruncatedForeignAndMissingFiles() throws IOException {
+        byte[] intact = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(intact, intact.length - 1));
+        assertRefused(cluster.founder(1, 1), "the file is truncated");
+        BackupReport report = OfflineTools.verifyBackup(file);
+        assertThat(report.info()).isEmpty();
+        assertThat(report.findings())
+                .map(Finding::what)
+                .singleElement()
+                .asString()
+                .contains("trunc");
+        assertThat(report.toString()).endsWith("damaged");
+
+        Files.writeString(file, "some other file");
+        assertRefused(cluster.founder(1, 1), "not a backup");
+        Files.delete(file);
+        assertRefused(cluster.founder(1, 1), "does not exist");
+    }
+
+    @Test
+    void refusesBackupOfAnotherClusterOrStateMachine() throws IOException {
+        assertRefused(cluster.founder(1, 1).maxClusterVersion(1), "maxClusterVersion is 1");
+        writeBackup(file, "shop\nforged line", sum(5));
+        assertRefused(cluster.founder(1, 1), "is of cluster \"shop?forged line\", not \"test\"");
+        writeBackup(file, "test", Bytes.utf8("x"));
+        assertRefused(cluster.founder(1, 1), "Counter cannot load the state");
+        assertThat(OfflineTools.verifyBackup(file).isSound()).isTrue();
+        assertThat(OfflineTools.verifyBackup(file, new Counter()).isSound()).isFalse();
+    }
+
+    @Test
+    void requiresTheMembersOfTheNewCluster() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.joiner(1, 2).restore(file))
+                .withMessageStartingWith("restore requires member");
+    }
+
+    @Test
+    void clusterIdDependsOnTheBackupAndOnEveryOption() throws IOException {
+        List<String> ids = new ArrayList<>();
+        for (RestoreOptions options :
+                List.of(
+                        RestoreOptions.DEFAULT,
+                        RestoreOptions.DEFAULT.withToken("again"),
+                        RestoreOptions.DEFAULT.withSkippedIndexes(1),
+                        RestoreOptions.DEFAULT.withSkippedTerms(1))) {
+            ids.add(restoredClusterId("restored-" + ids.size(), options));
+        }
+        writeBackup(file, "test", sum(6));
+        ids.add(restoredClusterId("other", RestoreOptions.DEFAULT));
+        assertThat(ids).doesNotHaveDuplicates();
+    }
+
+    private String restoredClusterId(String name, RestoreOptions options) throws IOException {
+        cluster.founder(1, 1).directory(folder.resolve(name)).restore(file, options);
+        return OfflineTools.verify(folder.resolve(name)).clusterId();
+    }
+
+    @Test
+    void neverOverwritesData() throws IOException {
+        Path data = Files.createDirectories(directory).resolve(DataDirectory.CLUSTER);
+        Files.writeString(data, "precious");
+        assertThatIOException()
+                .isThrownBy(() -> cluster.founder(1, 1).restore(file))
+                .withMessageContaining("is not empty");
+        assertThat(directory.toFile().list()).containsExactly(DataDirectory.CLUSTER);
+        assertThat(data).hasContent("precious");
+    }
+
+    @Test
+    void restoreThatFailsWhileWritingLeavesNoData() {
+        Counter replacing =
+                new Counter() {
+                    @Override
+                    public void readSnapshot(InputStream in) throws IOException {
+                        super.readSnapshot(in);
+                        writeBackup(file, "test", RestoreRefusalTest.sum(6));
+                    }
+                };
+        assertThatIOException()
+                .isThrownBy(
+                        () -> cluster.withFounders(cluster.builder(1, replacing), 1).restore(file))
+                .withMessageContaining("the backup file was replaced");
+        assertThat(directory.toFile().list()).containsExactly("lock");
+    }
+
+    @Test
+    void memberDoesNotStartAfterAnInterruptedRestore() throws IOException {
+        Files.createFile(Files.createDirectories(directory).resolve(DataDirectory.RESTORING));
+        assertThatIOException()
+                .isThrownBy(() -> cluster.founder(1, 1).start())
+                .withMessageEndingWith("delete the directory and restore again");
+    }
+}

@@ -1,0 +1,97 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.jangada.node.storage.Finding;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+final class VerifyTest {
+    @TempDir private Path folder;
+
+    /** The modification time of everything in {@code directory}. */
+    static Map<Path, FileTime> fileTimes(Path directory) throws IOException {
+        Map<Path, FileTime> times = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                times.put(file, Files.getLastModifiedTime(file));
+            }
+        }
+        return times;
+    }
+
+    private static void flipBit(Path file, int offset) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[offset] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void reportsContentsAndDamageWithoutChangingAnything() throws IOException {
+        Path backup = folder.resolve("backup");
+        RestoreRefusalTest.writeBackup(backup, "test", RestoreRefusalTest.sum(5));
+        TestCluster cluster = new TestCluster(folder);
+        cluster.founder(1, 3).restore(backup);
+        Path directory = cluster.directory(1);
+        Map<Path, FileTime> before = fileTimes(directory);
+
+        Counter counter = new Counter();
+        DirectoryReport sound = OfflineTools.verify(directory, counter);
+        assertThat(sound.findings()).isEmpty();
+        assertThat(sound.memberId()).isEqualTo(1);
+        assertThat(sound.lastIndex()).isEqualTo(9).isEqualTo(sound.snapshotIndex());
+        assertThat(sound.toString())
+                .contains("term 4, index 9", "and it loads", "voters [1, 2, 3]")
+                .endsWith("sound");
+        assertThat(counter.sum()).isEqualTo(5);
+        assertThat(fileTimes(directory)).isEqualTo(before);
+
+        flipBit(directory.resolve("member/vote"), 100);
+        DirectoryReport mendable = OfflineTools.verify(directory);
+        assertThat(mendable.findings()).map(Finding::effect).containsExactly(Finding.Effect.MENDED);
+        assertThat(mendable.isSound()).isFalse();
+        assertThat(mendable.canStart()).isTrue();
+
+        flipBit(directory.resolve("cluster"), 20);
+        Files.writeString(directory.resolve("peers"), "garbage");
+        Counter older =
+                new Counter() {
+                    @Override
+                    public void readSnapshot(InputStream in) throws IOException {
+                        throw new IOException("unknown format");
+                    }
+                };
+        DirectoryReport damaged = OfflineTools.verify(directory, older);
+        assertThat(damaged.canStart()).isFalse();
+        assertThat(damaged.toString())
+                .contains("cluster is corrupt", "remove the member")
+                .contains("peers is corrupt", "delete that file")
+                .contains("cannot be loaded", "a version of the application that reads")
+                .endsWith("damaged");
+    }
+
+    @Test
+    void refusesPathsThatHoldNoMember() throws IOException {
+        Path missing = folder.resolve("missing");
+        assertThatIOException()
+                .isThrownBy(() -> OfflineTools.verify(missing))
+                .withMessageContaining("is not the data directory of a RaftNode");
+        assertThatIOException().isThrownBy(() -> OfflineTools.forceNewCluster(missing, "1", 1));
+        assertThat(missing).doesNotExist();
+        Path file = Files.createFile(folder.resolve("file"));
+        assertThatIOException()
+                .isThrownBy(() -> OfflineTools.verify(file))
+                .withMessageContaining("verifyBackup");
+    }
+}
