@@ -1,6 +1,14 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.Member;
+import io.jangada.node.OpenSessionOutcome;
+import io.jangada.node.Outcome;
+import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.RequestTracker;
+import io.jangada.node.session.SessionError;
+import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.Answer;
@@ -10,14 +18,21 @@ import io.jangada.sim.world.Workload;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The workload of a {@link Simulation}: clients that send generated commands to random members. */
-final class Clients implements Workload<Object> {
+final class Clients implements Workload<Result> {
     private static final int COUNT = 3;
     private static final long PAUSE_MAX_NANOS = 80_000_000;
 
     /** A client gives up on a member after this time, so that a partition does not stop it. */
     private static final long TIMEOUT_NANOS = 250_000_000;
+
+    /** A client in a session ignores this share of the responses, and gets them from the cache. */
+    private static final double RESPONSE_LOSS = 0.1;
 
     private final Subject subject;
     private final History history;
@@ -35,7 +50,7 @@ final class Clients implements Workload<Object> {
     }
 
     @Override
-    public StateMachine<Object> machine() {
+    public StateMachine<Result> machine() {
         return new MemberMachine(subject.newInstance(), history, activity);
     }
 
@@ -45,15 +60,18 @@ final class Clients implements Workload<Object> {
     }
 
     @Override
-    public long digest(Object result) {
+    public long digest(Result result) {
         throw new UnsupportedOperationException("MemberMachine compares the results");
     }
 
     @Override
-    public void start(Cluster<Object> cluster) {
+    public void start(Cluster<Result> cluster) {
         for (int number = 0; number < COUNT; number++) {
             running++;
-            new Client(cluster, cluster.choice("client", number)).sendNext();
+            Choice random = cluster.choice("client", number);
+            // One client stays outside a session, so that members also call applyWithoutResult.
+            boolean inSession = history.reference.instance.codec != null && number > 0;
+            (inSession ? new SessionClient(cluster, random) : new Client(cluster, random)).next();
         }
     }
 
@@ -81,43 +99,120 @@ final class Clients implements Workload<Object> {
                 : null;
     }
 
-    /** Has one command at a time in flight. */
-    private final class Client {
-        private final Cluster<Object> cluster;
-        private final Choice random;
+    /** Has one command at a time in flight, and sends it once. */
+    private class Client {
+        final Cluster<Result> cluster;
+        final Choice random;
 
-        /** Counts the requests that have ended, so that a late response or timeout is ignored. */
+        /** Counts the attempts that have ended, so that a late response or timeout is ignored. */
         private long ended;
 
-        Client(Cluster<Object> cluster, Choice random) {
+        Client(Cluster<Result> cluster, Choice random) {
             this.cluster = cluster;
             this.random = random;
         }
 
-        void sendNext() {
+        final void next() {
             if (stopped) {
                 running--;
-                return;
+            } else {
+                send(history.watch(List.of(), commands::next));
             }
-            Bytes command = history.watch(List.of(), commands::next);
-            long request = ended;
-            cluster.after(TIMEOUT_NANOS, () -> end(request));
-            cluster.propose(
-                    random.below(cluster.members()),
-                    command,
-                    answer -> {
-                        if (answer instanceof Answer.Got) {
-                            acknowledged++;
-                        }
-                        end(request);
-                    });
         }
 
-        private void end(long request) {
-            if (request == ended) {
+        void send(Bytes command) {
+            attempt(
+                    member -> member.propose(command),
+                    outcome -> {
+                        acknowledged += outcome instanceof Outcome.Applied ? 1 : 0;
+                        next();
+                    },
+                    this::next);
+        }
+
+        /** Asks a random member, pauses, and continues with one of the two callbacks. */
+        final <T> void attempt(
+                Function<Member<Result>, CompletableFuture<T>> request,
+                Consumer<T> onOutcome,
+                Runnable onFailure) {
+            long attempt = ended;
+            cluster.after(TIMEOUT_NANOS, () -> end(attempt, onFailure));
+            cluster.call(
+                    random.below(cluster.members()),
+                    request,
+                    answer ->
+                            end(
+                                    attempt,
+                                    answer instanceof Answer.Got<T>(T outcome)
+                                            ? () -> onOutcome.accept(outcome)
+                                            : onFailure));
+        }
+
+        private void end(long attempt, Runnable then) {
+            if (attempt == ended) {
                 ended++;
-                cluster.after(random.between(0, PAUSE_MAX_NANOS), this::sendNext);
+                cluster.after(random.between(0, PAUSE_MAX_NANOS), then);
             }
+        }
+    }
+
+    /** Sends each command in its session until it has the answer. */
+    private final class SessionClient extends Client {
+        private @Nullable RequestTracker requests;
+
+        SessionClient(Cluster<Result> cluster, Choice random) {
+            super(cluster, random);
+        }
+
+        @Override
+        void send(Bytes command) {
+            if (requests != null) {
+                send(requests, Objects.requireNonNull(requests.tryBegin()), command);
+                return;
+            }
+            attempt(
+                    member -> member.openSession(SessionLimits.IDLE_TIMEOUT_MAX),
+                    outcome -> {
+                        if (outcome instanceof OpenSessionOutcome.Opened(var id)) {
+                            requests = new RequestTracker(id);
+                        }
+                        send(command);
+                    },
+                    () -> send(command));
+        }
+
+        private void send(RequestTracker tracker, RequestId id, Bytes command) {
+            Runnable retry =
+                    () -> {
+                        activity.retries++;
+                        send(tracker, id, command);
+                    };
+            attempt(
+                    member -> member.propose(id, command),
+                    outcome -> {
+                        if (history.watch(List.of(), () -> isAnswer(outcome))
+                                && !random.happens(RESPONSE_LOSS)) {
+                            tracker.complete(id);
+                            acknowledged++;
+                            next();
+                        } else {
+                            retry.run();
+                        }
+                    },
+                    retry);
+        }
+
+        private boolean isAnswer(SessionOutcome<Result> outcome) {
+            if (outcome instanceof SessionOutcome.Applied<Result> applied) {
+                history.onResult(applied.index(), applied.result());
+                return true;
+            }
+            // A member that has not applied the rise of the cluster version says UNSUPPORTED.
+            if (outcome instanceof SessionOutcome.Rejected<Result>(SessionError error)
+                    && error != SessionError.UNSUPPORTED) {
+                throw history.jangadaBug("A valid request in a session was rejected as " + error);
+            }
+            return outcome instanceof SessionOutcome.ResponseUnavailable;
         }
     }
 }

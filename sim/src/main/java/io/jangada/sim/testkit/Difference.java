@@ -5,80 +5,58 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.Map;
+import java.util.EnumMap;
+import java.util.Objects;
 
-/**
- * How two replays of the same commands differ, at the indexes that both recorded. Each component
- * describes the first difference of its kind, or is null.
- *
- * @param reordered whether the first snapshots that differ hold the same bytes in another order
- * @param cause the exception with which only one of the replays ended
- */
-record Difference(
-        @Nullable String result,
-        @Nullable String view,
-        @Nullable String failure,
-        @Nullable String snapshot,
-        boolean reordered,
-        @Nullable Throwable cause) {
+/** How two replays of the same commands differ, at the indexes that both recorded. */
+final class Difference {
+    /** What can differ, starting with what says most to the application's author. */
+    enum Kind {
+        FAILURE,
+        VIEW,
+        RESULT,
+        SNAPSHOT,
+        ENCODED_RESULT
+    }
+
+    /** The description of the first difference of each kind. */
+    private final EnumMap<Kind, String> firsts = new EnumMap<>(Kind.class);
+
+    private boolean reordered;
+    private @Nullable Throwable cause;
+
+    private Difference() {}
 
     /** Returns null if the replays agree. */
     static @Nullable Difference between(Replay first, Replay second) {
-        String view = null;
-        String snapshot = null;
-        boolean reordered = false;
-        for (Map.Entry<Long, Replay.State> entry : first.states.entrySet()) {
-            Replay.State one = entry.getValue();
-            Replay.State other = second.states.get(entry.getKey());
-            if (other == null) {
-                continue;
-            }
-            if (view == null && !one.view().matches(other.view())) {
-                view = ofValues("The state at index " + entry.getKey(), one.view(), other.view());
-            }
-            Bytes ours = one.snapshot();
-            Bytes theirs = other.snapshot();
-            if (snapshot == null && ours != null && theirs != null && !ours.equals(theirs)) {
-                snapshot = ofSnapshots(entry.getKey(), ours, theirs);
-                reordered = Arrays.equals(sorted(ours), sorted(theirs));
-            }
-        }
-        String result = firstResult(first, second);
-        Replay failed = failedAlone(first, second);
-        Defect defect = failed == null ? null : failed.failure;
-        if (defect == null) {
-            return result == null && view == null && snapshot == null
-                    ? null
-                    : new Difference(result, view, null, snapshot, reordered, null);
-        }
-        String failure =
-                "Only the %s fails: %s %s"
-                        .formatted(
-                                first.equals(failed) ? "first" : "second",
-                                defect.headline(),
-                                defect.evidence);
-        return new Difference(result, view, failure, snapshot, reordered, defect.getCause());
+        Difference difference = new Difference();
+        first.states.forEach(
+                (index, state) -> difference.compareStates(index, state, second.states.get(index)));
+        first.results.forEach((index, result) ->
+                difference.compareResults(index, result, second.results.get(index)));
+        difference.checkFailure("first", first, second);
+        difference.checkFailure("second", second, first);
+        return difference.firsts.isEmpty() ? null : difference;
     }
 
-    private static @Nullable String firstResult(Replay first, Replay second) {
-        for (Map.Entry<Long, Value> entry : first.results.entrySet()) {
-            Value other = second.results.get(entry.getKey());
-            if (other != null && !entry.getValue().matches(other)) {
-                return ofResults(entry.getKey(), entry.getValue(), other);
-            }
+    private void compareStates(long index, Replay.State first, Replay.@Nullable State second) {
+        if (second == null) {
+            return;
         }
-        return null;
-    }
-
-    /** Returns the replay that failed at an index that the other one passed, or null. */
-    private static @Nullable Replay failedAlone(Replay first, Replay second) {
-        if (first.failure != null && (second.failure == null || second.index > first.index)) {
-            return first;
+        if (!first.view().matches(second.view())) {
+            firsts.computeIfAbsent(
+                    Kind.VIEW,
+                    kind -> ofValues("The state at index " + index, first.view(), second.view()));
         }
-        if (second.failure != null && (first.failure == null || first.index > second.index)) {
-            return second;
+        Bytes ours = first.snapshot();
+        Bytes theirs = second.snapshot();
+        if (ours != null
+                && theirs != null
+                && !firsts.containsKey(Kind.SNAPSHOT)
+                && !ours.equals(theirs)) {
+            firsts.put(Kind.SNAPSHOT, ofSnapshots(index, ours, theirs));
+            reordered = Arrays.equals(sorted(ours), sorted(theirs));
         }
-        return null;
     }
 
     private static byte[] sorted(Bytes bytes) {
@@ -87,39 +65,80 @@ record Difference(
         return array;
     }
 
+    private void compareResults(long index, Result first, @Nullable Result second) {
+        if (second == null) {
+            return;
+        }
+        if (!first.value().matches(second.value())) {
+            firsts.computeIfAbsent(
+                    Kind.RESULT, kind -> ofResults(index, first.value(), second.value()));
+        } else if (!first.isEncodedLike(second)) {
+            firsts.computeIfAbsent(Kind.ENCODED_RESULT, kind -> ofEncodings(index, first, second));
+        }
+    }
+
+    /** Notes a failure of {@code replay} at an index that {@code other} passed. */
+    private void checkFailure(String name, Replay replay, Replay other) {
+        Defect failure = replay.failure;
+        if (failure != null && (other.failure == null || other.index > replay.index)) {
+            firsts.put(
+                    Kind.FAILURE,
+                    "Only the " + name + " fails: " + failure.headline() + " " + failure.evidence);
+            cause = failure.getCause();
+        }
+    }
+
     static String ofResults(long index, Value first, Value second) {
         return ofValues("The result of the command at index " + index, first, second);
+    }
+
+    static String ofEncodings(long index, Result first, Result second) {
+        return first.summary().equals(second.summary())
+                ? ofBytes(
+                        "The encoded result of the command at index " + index,
+                        Objects.requireNonNullElse(first.encoded(), Bytes.EMPTY),
+                        Objects.requireNonNullElse(second.encoded(), Bytes.EMPTY))
+                : ofBytes(
+                        "The summary of the result at index " + index,
+                        first.summary(),
+                        second.summary());
+    }
+
+    static String ofSnapshots(long index, Bytes first, Bytes second) {
+        return ofBytes("The snapshot at index " + index, first, second);
     }
 
     private static String ofValues(String what, Value first, Value second) {
         return pair(what, first.contrast(second), second.contrast(first));
     }
 
-    static String ofSnapshots(long index, Bytes first, Bytes second) {
-        return pair(
-                "The snapshot at index " + index,
-                Printable.contrast(first, second),
-                Printable.contrast(second, first));
+    private static String ofBytes(String what, Bytes first, Bytes second) {
+        return pair(what, Printable.contrast(first, second), Printable.contrast(second, first));
     }
 
     private static String pair(String what, String first, String second) {
         return what + " differs:\n    first:  " + first + "\n    second: " + second;
     }
 
-    /** Whether nothing but the bytes of snapshots differs. */
-    boolean isOnlyInSnapshots() {
-        return result == null && view == null && failure == null;
+    boolean isOnly(Kind kind) {
+        return firsts.size() == 1 && firsts.containsKey(kind);
     }
 
-    /** Whether nothing but results differs. */
-    boolean isOnlyInResults() {
-        return snapshot == null && view == null && failure == null;
+    /** Whether the first snapshots that differ hold the same bytes in another order. */
+    boolean isReordered() {
+        return reordered;
     }
 
-    /** Describes the kind of difference that says most to the application's author. */
-    String describe() {
-        return failure != null
-                ? failure
-                : view != null ? view : result != null ? result : String.valueOf(snapshot);
+    /**
+     * Returns the defect that this difference shows.
+     *
+     * @param setup a sentence that says what the two replays did
+     */
+    Defect toDefect(Problem problem, String machine, String setup) {
+        return new Defect(
+                isOnly(Kind.ENCODED_RESULT) ? Problem.CODEC_BYTES : problem,
+                machine,
+                setup + "\n" + firsts.values().iterator().next(),
+                cause);
     }
 }

@@ -119,17 +119,15 @@ final class Experiments {
         awaitClockTick();
         return Difference.between(after, observe(idle)) != null
                 ? null
-                : new Defect(
+                : change.toDefect(
                         Problem.SHARED_STATE,
                         subject.name(),
                         "An idle instance was examined before (first) and after (second) another"
-                                + " instance applied the commands.\n"
-                                + change.describe(),
-                        change.cause());
+                                + " instance applied the commands.");
     }
 
     private static Replay observe(Replay idle) {
-        return new Replay(idle.instance).then(replay -> replay.endBatch(index -> true));
+        return new Replay(idle.instance).then(Replay::recordState);
     }
 
     /** Waits up to a millisecond, so that a state machine that reads the clock sees it move. */
@@ -171,16 +169,14 @@ final class Experiments {
         Fields ours = Fields.ofInstance(first.instance.machine);
         Fields theirs = Fields.ofInstance(second.instance.machine);
         Problem problem = Problem.NOT_DETERMINISTIC;
-        if (difference.isOnlyInResults()) {
+        if (difference.isOnly(Difference.Kind.RESULT)) {
             problem = Problem.RESULTS_DIFFER;
-        } else if (difference.isOnlyInSnapshots() && ours.differing(theirs).isEmpty()) {
+        } else if (difference.isOnly(Difference.Kind.SNAPSHOT)
+                && ours.differing(theirs).isEmpty()) {
             problem = Problem.SNAPSHOT_BYTES;
         }
-        return new Defect(
-                        problem,
-                        subject.name(),
-                        "Two new instances applied the same commands.\n" + difference.describe(),
-                        difference.cause())
+        return difference
+                .toDefect(problem, subject.name(), "Two new instances applied the same commands.")
                 .with(ours.contrast(theirs));
     }
 
@@ -355,8 +351,8 @@ final class Experiments {
         Fields original = Fields.ofInstance(replay(cut, Experiments::never).instance.machine);
         Fields copy = Fields.ofInstance(restored(old, cut, snapshot, chunkBytes).instance.machine);
         boolean equalStates =
-                difference.isOnlyInSnapshots()
-                        && (difference.reordered() || original.differing(copy).isEmpty());
+                difference.isOnly(Difference.Kind.SNAPSHOT)
+                        && (difference.isReordered() || original.differing(copy).isEmpty());
         String second =
                 (old == 0 ? "A new instance" : "An instance at index " + indexAfter(old))
                         + " (second) restored its snapshot of index "
@@ -364,14 +360,11 @@ final class Experiments {
                         + (chunkBytes == SMALL_CHUNK_BYTES ? " in chunks of 3 bytes." : ".");
         String fields = original.contrast(copy);
         Defect defect =
-                new Defect(
+                difference
+                        .toDefect(
                                 equalStates ? Problem.SNAPSHOT_BYTES : problem,
                                 subject.name(),
-                                "One instance (first) applied all commands. "
-                                        + second
-                                        + "\n"
-                                        + difference.describe(),
-                                difference.cause())
+                                "One instance (first) applied all commands. " + second)
                         .with(fields.isEmpty() ? "" : "Right after the restore:\n" + fields);
         return problem == Problem.SNAPSHOT_OMITS_STATE
                 ? ownException(replay, ".restorer", ownException(replay, ".readSnapshot", defect))
@@ -398,11 +391,8 @@ final class Experiments {
         Difference difference = Difference.between(baseline, varied);
         return difference == null
                 ? null
-                : new Defect(
-                                problem,
-                                subject.name(),
-                                setup + "\n" + difference.describe(),
-                                difference.cause())
+                : difference
+                        .toDefect(problem, subject.name(), setup)
                         .with(
                                 varied.failure != null
                                         ? ""

@@ -77,17 +77,32 @@ final class History {
     }
 
     /** Checks a result that a member or a client has for the command at {@code index}. */
-    void onResult(long index, Value result) {
-        Value expected = reference.results.get(index);
-        if (expected == null) {
-            throw jangadaBug("A client got a result for index " + index + ", which has none.");
-        }
-        if (!expected.matches(result)) {
+    void onResult(long index, Result result) {
+        Value expected = resultAt(index).value();
+        if (!expected.matches(result.value())) {
             throw new Defect(
                     Problem.RESULTS_DIFFER,
                     subject.name(),
-                    Difference.ofResults(index, expected, result));
+                    Difference.ofResults(index, expected, result.value()));
         }
+    }
+
+    /** Checks what a member would cache for the command at {@code index}. */
+    void onEncoding(long index, Result result) {
+        if (!resultAt(index).isEncodedLike(result)) {
+            throw new Defect(
+                    Problem.CODEC_BYTES,
+                    subject.name(),
+                    Difference.ofEncodings(index, resultAt(index), result));
+        }
+    }
+
+    private Result resultAt(long index) {
+        Result result = reference.results.get(index);
+        if (result == null) {
+            throw jangadaBug("A client got a result for index " + index + ", which has none.");
+        }
+        return result;
     }
 
     void onSnapshot(long index, Bytes snapshot) {

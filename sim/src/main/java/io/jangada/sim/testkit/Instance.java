@@ -5,6 +5,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class Instance {
     private static final int SNAPSHOT_BYTES_MAX = 16 << 20;
 
     final StateMachine<Object> machine;
+    final @Nullable CheckedCodec codec;
     private final Subject subject;
     private int clusterVersion = ClusterVersion.INITIAL;
 
@@ -32,6 +34,9 @@ final class Instance {
     Instance(Subject subject, StateMachine<Object> machine) {
         this.subject = subject;
         this.machine = machine;
+        ResultCodec<Object> own =
+                this.<@Nullable ResultCodec<Object>>call("resultCodec", machine::resultCodec);
+        this.codec = own == null ? null : new CheckedCodec(own, subject.name());
     }
 
     /** Calls the application. {@code call} describes the call, as the start of a sentence. */
@@ -39,7 +44,7 @@ final class Instance {
             Problem problem, String culprit, Supplier<String> call, Supplier<T> code) {
         try {
             return code.get();
-        } catch (Defect | OutOfMemoryError passed) {
+        } catch (Defect passed) {
             throw passed;
         } catch (Throwable thrown) {
             String evidence = call.get() + " threw " + Printable.line(thrown.toString());
@@ -77,9 +82,12 @@ final class Instance {
         }
     }
 
-    Value apply(Command command) {
-        return new Value(
-                execute("apply", command, () -> machine.apply(command.index(), command.bytes())));
+    Result apply(Command command) {
+        Object result =
+                execute("apply", command, () -> machine.apply(command.index(), command.bytes()));
+        return codec == null
+                ? new Result(new Value(result), Bytes.EMPTY, null)
+                : codec.check(command.index(), result);
     }
 
     void applyWithoutResult(Command command) {

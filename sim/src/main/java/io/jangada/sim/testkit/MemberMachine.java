@@ -3,6 +3,7 @@ package io.jangada.sim.testkit;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import java.util.List;
  * linger} and {@code maintain}), so that a seed replays, and {@code snapshotBytes}, so that
  * snapshots stay frequent.
  */
-final class MemberMachine implements StateMachine<Object> {
+final class MemberMachine implements StateMachine<Result> {
     private final Instance instance;
     private final History history;
     private final Activity activity;
@@ -53,14 +54,14 @@ final class MemberMachine implements StateMachine<Object> {
         return command;
     }
 
-    /** Returns a {@link Value}, because the application's result may be null or mutable. */
     @Override
-    public Object apply(long index, Bytes command) {
+    public Result apply(long index, Bytes command) {
         return history.watch(
                 lastRestore,
                 () -> {
-                    Value result = instance.apply(next(index, command));
+                    Result result = instance.apply(next(index, command));
                     history.onResult(index, result);
+                    history.onEncoding(index, result);
                     return result;
                 });
     }
@@ -68,6 +69,11 @@ final class MemberMachine implements StateMachine<Object> {
     @Override
     public void applyWithoutResult(long index, Bytes command) {
         watch(() -> instance.applyWithoutResult(next(index, command)));
+    }
+
+    @Override
+    public @Nullable ResultCodec<Result> resultCodec() {
+        return instance.codec;
     }
 
     @Override

@@ -56,9 +56,16 @@ enum Problem {
                     + " in its result."),
     MACHINE_THROWS("%s threw an exception.", "This would stop the member."),
     BROKEN_CONTRACT("%s breaks its contract.", ""),
-    CODEC(
+    CODEC_ROUND_TRIP(
             "The result codec of %s does not return the result that it encoded.",
             "A client that retries a command receives the decoded result. Encode all of it."),
+    CODEC_BYTES(
+            "The result codec of %s writes different bytes for equal results.",
+            "Encoded results are replicated state. Write maps and sets in sorted order, and write"
+                    + " no timestamp or random id."),
+    CODEC_THROWS(
+            "The result codec of %s threw an exception.",
+            "A client that retries this command would not get its result."),
     INVARIANT("The %s does not hold.", ""),
     TEST_THROWS("The %s threw an exception.", "The exception comes from the test's own code."),
     BAD_TEST("The %s cannot be used.", ""),

@@ -18,7 +18,7 @@ final class Replay {
     record State(@Nullable Bytes snapshot, Value view, int clusterVersion) {}
 
     final Instance instance;
-    final TreeMap<Long, Value> results = new TreeMap<>();
+    final TreeMap<Long, Result> results = new TreeMap<>();
     final TreeMap<Long, State> states = new TreeMap<>();
 
     /** The index of the last command that was begun, or of the restored snapshot. */

@@ -80,6 +80,7 @@ final class SeedRun {
         try {
             World.Run run =
                     new World<>(scenario.seed(), scenario.setup(), scenario.faults(), clients)
+                            .withLatestClusterVersion()
                             .run();
             count(run.coverage());
             Violation violation = run.violation();

@@ -19,10 +19,6 @@ final class Value {
         this.hash = content.hashCode();
     }
 
-    @Nullable Object object() {
-        return object;
-    }
-
     /**
      * Whether the content is the same, or {@code equals} says that the difference does not count.
      * One object that is returned twice may have changed in between, so only its content counts.
@@ -30,11 +26,24 @@ final class Value {
     @SuppressWarnings("ReferenceEquality")
     boolean matches(Value other) {
         return (hash == other.hash && text.equals(other.text))
-                || (object != other.object && Objects.equals(object, other.object));
+                || (object != other.object && isEqual(other));
+    }
+
+    private boolean isEqual(Value other) {
+        try {
+            return Objects.equals(object, other.object);
+        } catch (RuntimeException thrown) {
+            return false;
+        }
     }
 
     /** Returns the content for a message, from where it differs from {@code other}. */
     String contrast(Value other) {
         return Printable.contrast(text, other.text);
+    }
+
+    @Override
+    public String toString() {
+        return Printable.line(text);
     }
 }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -591,6 +593,113 @@ final class DiagnosisTest {
 
         assertThat(failure).hasMessageContainingAll("on a member of the cluster", "The last 10 of");
         assertThat(commands(failure)).hasSize(10);
+    }
+
+    private static SimulationFailure failureOf(ResultCodec<String> codec) {
+        class Coded extends Ledger {
+            @Override
+            public ResultCodec<String> resultCodec() {
+                return codec;
+            }
+        }
+        return failure(Coded::new);
+    }
+
+    @Test
+    void codecDoesNotRoundTrip() {
+        SimulationFailure failure =
+                failureOf(
+                        ResultCodec.of(Bytes::utf8, bytes -> bytes.text().replace("paid", "pay")));
+
+        assertThat(failure)
+                .hasMessageStartingWith("The result codec of Coded does not return the result that")
+                .hasMessageContainingAll("result:  \"paid 0\"", "decoded: \"pay 0\"");
+        assertThat(commands(failure)).hasSize(1);
+    }
+
+    @Test
+    void codecThrows() {
+        assertThat(failureOf(ResultCodec.of(Bytes::utf8, bytes -> "" + Long.parseLong(bytes.text()))))
+                .hasMessageStartingWith("The result codec of Coded threw an exception.")
+                .hasMessageContaining("Decoding the result \"")
+                .hasCauseInstanceOf(NumberFormatException.class);
+    }
+
+    @Test
+    void codecIsNotDeterministic() {
+        ResultCodec<String> stamping =
+                ResultCodec.of(
+                        result -> Bytes.utf8(result + "@" + System.nanoTime()),
+                        bytes -> bytes.text().replaceAll("@.*", ""));
+        assertThat(failureOf(stamping))
+                .hasMessageStartingWith("The result codec of Coded writes different bytes");
+    }
+
+    @Test
+    void summaryIsTooLong() {
+        ResultCodec<String> wordy =
+                new ResultCodec<>() {
+                    @Override
+                    public Bytes encode(String result) {
+                        return Bytes.utf8(result);
+                    }
+
+                    @Override
+                    public String decode(Bytes bytes) {
+                        return bytes.text();
+                    }
+
+                    @Override
+                    public Bytes summarize(String result) {
+                        return Bytes.owned(new byte[33]);
+                    }
+                };
+        assertThat(failureOf(wordy)).hasMessageContaining("has 33 bytes, but the limit is 32");
+    }
+
+    @Test
+    void rareRandomnessIsNotBlamedOnAnotherMethod() {
+        class Moody extends Ledger {
+            private final Random random = new Random();
+
+            @Override
+            String deposit(String account, long amount) {
+                return super.deposit(account, amount + (random.nextInt(30) == 0 ? 1 : 0));
+            }
+        }
+        for (int i = 0; i < 5; i++) {
+            assertThat(failure(Moody::new))
+                    .hasMessageFindingMatch("^Moody (is not determ|returns different results)");
+        }
+    }
+
+    @Test
+    void violationOfTheClusterIsBlamedOnJangada() {
+        Scenario usual = Scenario.of(1, 1, 5_000_000_000L, 100);
+        Trouble endless = new Trouble.Pause(2_000_000_000L, 1, Long.MAX_VALUE / 2);
+        SeedRun run =
+                new SeedRun(
+                        new Subject(Ledger::new, List.of(), _ -> null),
+                        new Scenario(1, usual.setup(), List.of(endless)),
+                        new CommandSource(Ledger::command, 1, 100),
+                        new Activity());
+
+        assertThat(assertThrows(SimulationFailure.class, run::run))
+                .hasMessageStartingWith("This is a bug in Jangada, not in Ledger.")
+                .hasMessageContainingAll("timed out waiting until writes are", ".seed(1)");
+    }
+
+    @Test
+    void memberThatIsGivenOtherCommandsOrBytesIsBlamedOnJangada() {
+        History history = new History(new Subject(Ledger::new, List.of(), _ -> null));
+        history.onCommand(0, new Command(2, Bytes.utf8("close a"), 1));
+        history.onSnapshot(2, Bytes.utf8("0"));
+
+        Command skipping = new Command(3, Bytes.utf8("close b"), 1);
+        assertThat(assertThrows(Defect.class, () -> history.onCommand(0, skipping)).problem)
+                .isEqualTo(Problem.JANGADA);
+        assertThat(assertThrows(Defect.class, () -> history.onRestore(2, Bytes.utf8("1"))).problem)
+                .isEqualTo(Problem.JANGADA);
     }
 
     private static final class Leaking extends Ledger {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -53,10 +55,13 @@ final class SimulationTest {
     void correctMachinePassesManySeedsInEveryClusterSize() {
         for (int members = 1; members <= 7; members++) {
             assertThat(ledger().members(members).seeds(100).run().restores()).isGreaterThan(100);
+            Simulation<SessionLedger> withSessions =
+                    Simulation.of(() -> new SessionLedger(new int[2])).commands(Ledger::command);
+            assertThat(withSessions.members(members).seeds(100).run().retries()).isGreaterThan(100);
         }
     }
 
-    /** Only a member calls both {@code applyWithoutResult} and {@code maintain} on an instance. */
+    /** Only a member's instance is both maintained and restored. */
     @Test
     void membersRestoreAtARestartAndOverOldState() {
         int[] overOldState = {0};
@@ -79,6 +84,75 @@ final class SimulationTest {
                 Simulation.of(Watching::new).commands(Ledger::command).seeds(4).run().restores();
 
         assertThat((long) overOldState[0]).isPositive().isLessThan(restores);
+    }
+
+    /** Does not cache the result of closing an account. */
+    private static final class SessionLedger extends Ledger implements ResultCodec<String> {
+        private final int[] encodedAndDecoded;
+
+        SessionLedger(int[] encodedAndDecoded) {
+            this.encodedAndDecoded = encodedAndDecoded;
+        }
+
+        @Override
+        public ResultCodec<String> resultCodec() {
+            return this;
+        }
+
+        @Override
+        public boolean isCacheable(String result) {
+            return !result.startsWith("paid");
+        }
+
+        @Override
+        public Bytes encode(String result) {
+            assertThat(result).startsWith("balance");
+            encodedAndDecoded[0]++;
+            return Bytes.utf8(result);
+        }
+
+        @Override
+        public String decode(Bytes bytes) {
+            encodedAndDecoded[1]++;
+            return bytes.text();
+        }
+    }
+
+    /** Each encoding is decoded once to check it; further decodings answer retries. */
+    @Test
+    void clientsRetryInSessionsIfTheMachineHasACodec() {
+        int[] counts = {0, 0};
+        SimulationReport report =
+                Simulation.of(() -> new SessionLedger(counts))
+                        .commands(Ledger::command)
+                        .seeds(4)
+                        .run();
+
+        assertThat(counts[1] - counts[0]).isBetween(10, (int) report.retries());
+        assertThat(report.restores()).isPositive();
+    }
+
+    /** Its snapshot has a new field from cluster version 2 on. */
+    @Test
+    void snapshotFormatMayDependOnTheClusterVersion() {
+        int[] highest = {0};
+        class Versioned extends Ledger {
+            private int version = 1;
+
+            @Override
+            public void clusterVersionRaised(int raised) {
+                version = raised;
+                highest[0] = raised;
+            }
+
+            @Override
+            public Image snapshot() {
+                return Image.of(Bytes.utf8(encode(total, balances) + (version > 1 ? " new" : "")));
+            }
+        }
+        Simulation.of(Versioned::new).commands(Ledger::command).seeds(2).run();
+
+        assertThat(highest[0]).isEqualTo(ClusterVersion.LATEST);
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.jangada.sim.testkit;
+
+import io.jangada.node.session.ResultCodec;
+import io.jangada.node.session.SessionLimits;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * The application's result codec. It encodes each result as soon as that exists and checks the
+ * round trip, because a member would only count a failure. To a member it is the codec of {@link
+ * Result}s.
+ */
+final class CheckedCodec implements ResultCodec<Result> {
+    private final ResultCodec<Object> codec;
+    private final String machine;
+
+    CheckedCodec(ResultCodec<Object> codec, String machine) {
+        this.codec = codec;
+        this.machine = machine;
+    }
+
+    /** Returns the result of the command at {@code index} with its encoding. */
+    Result check(long index, Object result) {
+        Value value = new Value(result);
+        Supplier<String> what = () -> "the result " + value + " of the command at index " + index;
+        Bytes summary = bytes("Summarizing ", what, () -> codec.summarize(result));
+        if (summary.size() > SessionLimits.SUMMARY_BYTES_MAX) {
+            throw new Defect(
+                    Problem.BROKEN_CONTRACT,
+                    "The result codec of " + machine,
+                    "The summary of %s has %s bytes, but the limit is %s."
+                            .formatted(
+                                    what.get(), summary.size(), SessionLimits.SUMMARY_BYTES_MAX));
+        }
+        if (!guard("Calling isCacheable for ", what, () -> codec.isCacheable(result))) {
+            return new Result(value, summary, null);
+        }
+        Bytes encoded = bytes("Encoding ", what, () -> codec.encode(result));
+        Value decoded = new Value(guard("Decoding ", what, () -> codec.decode(encoded)));
+        if (!value.matches(decoded)) {
+            throw new Defect(
+                    Problem.CODEC_ROUND_TRIP,
+                    machine,
+                    "The result of the command at index %s changes:\n    result:  %s\n    encoded: %s\n    decoded: %s"
+                            .formatted(
+                                    index,
+                                    value.contrast(decoded),
+                                    Printable.of(encoded),
+                                    decoded.contrast(value)));
+        }
+        return new Result(value, summary, encoded);
+    }
+
+    private Bytes bytes(String verb, Supplier<String> what, Supplier<Bytes> code) {
+        return guard(
+                verb,
+                what,
+                () ->
+                        Bytes.owned(
+                                Objects.requireNonNull(code.get(), "it returned null").toArray()));
+    }
+
+    private <T extends @Nullable Object> T guard(
+            String verb, Supplier<String> what, Supplier<T> code) {
+        return Instance.guard(Problem.CODEC_THROWS, machine, () -> verb + what.get(), code);
+    }
+
+    @Override
+    public boolean isCacheable(Result result) {
+        return result.encoded() != null;
+    }
+
+    @Override
+    public Bytes encode(Result result) {
+        return Objects.requireNonNull(result.encoded());
+    }
+
+    @Override
+    public Bytes summarize(Result result) {
+        return result.summary();
+    }
+
+    @Override
+    public Result decode(Bytes bytes) {
+        return new Result(new Value(codec.decode(bytes)), Bytes.EMPTY, bytes);
+    }
+}
