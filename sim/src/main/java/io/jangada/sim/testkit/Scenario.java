@@ -11,6 +11,7 @@ import io.jangada.sim.world.Trouble;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 
 /**
@@ -47,18 +48,19 @@ record Scenario(long seed, Setup setup, List<Trouble> faults) {
         List<Episode> all = List.of(Episode.values());
         long slots = Math.max(all.size(), (nanos - QUIET_NANOS) / SECOND);
         long slotNanos = (nanos - QUIET_NANOS) / slots;
-        List<Episode> remaining = new ArrayList<>();
+        List<Episode> remaining = new ArrayList<>(all);
         List<Trouble> faults = new ArrayList<>();
         boolean joined = false;
         for (int slot = 0; slot < slots; slot++) {
             if (remaining.isEmpty()) {
-                remaining.addAll(all);
+                // A removed id cannot join again, so further changes would only shrink the cluster.
+                remaining.addAll(EnumSet.complementOf(EnumSet.of(Episode.JOIN, Episode.REMOVE)));
             }
             Episode episode = remaining.remove(random.below(remaining.size()));
             if (episode == Episode.JOIN || episode == Episode.REMOVE) {
-                // They alternate, so that the cluster does not shrink.
+                // The join comes first, so that even a single voter can be removed.
                 episode = joined ? Episode.REMOVE : Episode.JOIN;
-                joined = !joined;
+                joined = true;
             }
             long at = QUIET_NANOS + slot * slotNanos + random.between(0, slotNanos / 2);
             faults.add(fault(episode, at, random.between(slotNanos / 2, slotNanos), setup, random));

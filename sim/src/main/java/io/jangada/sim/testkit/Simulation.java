@@ -160,8 +160,8 @@ public final class Simulation<M extends StateMachine<?>> {
     }
 
     /**
-     * Sets the number of voters with which the cluster starts. One more member joins during the
-     * run. The default is 3.
+     * Sets the number of voters with which the cluster starts. Each seed also tries to add one
+     * member and to remove one. The default is 3.
      *
      * @param count from 1 to 7
      */

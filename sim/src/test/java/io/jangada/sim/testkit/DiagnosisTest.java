@@ -619,7 +619,10 @@ final class DiagnosisTest {
 
     @Test
     void codecThrows() {
-        assertThat(failureOf(ResultCodec.of(Bytes::utf8, bytes -> "" + Long.parseLong(bytes.text()))))
+        assertThat(
+                        failureOf(
+                                ResultCodec.of(
+                                        Bytes::utf8, bytes -> "" + Long.parseLong(bytes.text()))))
                 .hasMessageStartingWith("The result codec of Coded threw an exception.")
                 .hasMessageContaining("Decoding the result \"")
                 .hasCauseInstanceOf(NumberFormatException.class);

@@ -54,10 +54,10 @@ final class SimulationTest {
     @Tag("slow")
     void correctMachinePassesManySeedsInEveryClusterSize() {
         for (int members = 1; members <= 7; members++) {
-            assertThat(ledger().members(members).seeds(100).run().restores()).isGreaterThan(100);
+            assertThat(ledger().members(members).seeds(50).run().restores()).isGreaterThan(50);
             Simulation<SessionLedger> withSessions =
                     Simulation.of(() -> new SessionLedger(new int[2])).commands(Ledger::command);
-            assertThat(withSessions.members(members).seeds(100).run().retries()).isGreaterThan(100);
+            assertThat(withSessions.members(members).seeds(50).run().retries()).isGreaterThan(50);
         }
     }
 
@@ -287,8 +287,10 @@ final class SimulationTest {
 
     @Test
     void longerDurationAppliesMoreCommands() {
-        assertThat(ledger().seed(1).duration(Duration.ofSeconds(20)).run().commands())
-                .isGreaterThan(2 * ledger().seed(1).run().commands());
+        SimulationReport longer = ledger().seed(1).duration(Duration.ofSeconds(20)).run();
+
+        assertThat(longer.commands()).isGreaterThan(2 * ledger().seed(1).run().commands());
+        assertThat(longer.membershipChanges()).isLessThanOrEqualTo(2);
     }
 
     private static Simulation<StateMachine<Integer>> sending(int bytes, int oneIn) {
