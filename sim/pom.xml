@@ -20,9 +20,11 @@
     <!-- Other modules need this only to compile. The simulator also needs it at run time, to compile mutants. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId></dependency>
+    <!-- Not optional: Answer.Failed, which embedders use, holds an enum of the client. -->
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <!-- Only the command line loads these two. -->
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
     <plugins>
