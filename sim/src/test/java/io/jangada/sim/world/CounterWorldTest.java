@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 
-/** The example of docs/testing.md: simulates a user's own state machine, clients and invariants. */
+/** The example of docs/simulation.md: simulates a user's state machine, clients and invariants. */
 final class CounterWorldTest {
     private static final long MINUTE = 60_000_000_000L;
 
