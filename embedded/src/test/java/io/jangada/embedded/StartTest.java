@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
+import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +69,37 @@ class StartTest extends ClusterTestBase {
                 .endsWith(cluster.address(7));
         cluster.stop(7);
         TestCluster.await("the threads end", () -> !hasThreads(7));
+    }
+
+    @Test
+    void portTakenDuringStartLeavesNothingBehind() throws IOException {
+        int port = TestCluster.freePort();
+        try (ServerSocket rival = new ServerSocket()) {
+            // The member asks for the codec after it has tried the port, and before it listens.
+            Counter racing =
+                    new Counter() {
+                        @Override
+                        public @Nullable ResultCodec<Long> resultCodec() {
+                            try {
+                                if (!rival.isBound()) {
+                                    rival.bind(
+                                            new InetSocketAddress(
+                                                    InetAddress.getLoopbackAddress(), port));
+                                }
+                            } catch (IOException failure) {
+                                throw new UncheckedIOException(failure);
+                            }
+                            return null;
+                        }
+                    };
+            assertRefused(
+                    cluster.builder(8, racing).member(8, "127.0.0.1:" + port),
+                    "cannot listen for peers on");
+        }
+        assertThat(hasThreads(8)).isFalse();
+
+        cluster.start(cluster.builder(8));
+        assertThat(cluster.add(8, 1)).isEqualTo(1);
     }
 
     @Test
