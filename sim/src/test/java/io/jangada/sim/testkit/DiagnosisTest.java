@@ -13,6 +13,8 @@ import io.jangada.sim.world.Trouble;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -361,13 +363,14 @@ final class DiagnosisTest {
                 .hasMessageStartingWith("Unordered writes different snapshot bytes for equal");
     }
 
-    @Test
-    void timestampInTheSnapshot() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timestampInTheSnapshot(boolean nanos) {
         class Dated extends Ledger {
             @Override
             public Image snapshot() {
-                return Image.of(
-                        Bytes.utf8(encode(total, balances) + " " + System.currentTimeMillis()));
+                long now = nanos ? System.nanoTime() : System.currentTimeMillis();
+                return Image.of(Bytes.utf8(encode(total, balances) + " " + now));
             }
         }
         assertThat(failure(Dated::new))
@@ -660,20 +663,20 @@ final class DiagnosisTest {
         assertThat(failureOf(wordy)).hasMessageContaining("has 33 bytes, but the limit is 32");
     }
 
-    @Test
-    void rareRandomnessIsNotBlamedOnAnotherMethod() {
+    /** One instance in {@code period} misbehaves, so that some later experiment meets it first. */
+    @ParameterizedTest
+    @ValueSource(ints = {19, 23, 29})
+    void rareNondeterminismIsNotBlamedOnAnotherMethod(int period) {
+        int[] instances = {0};
         class Moody extends Ledger {
-            private final Random random = new Random();
+            private final int bonus = ++instances[0] % period == 0 ? 1 : 0;
 
             @Override
             String deposit(String account, long amount) {
-                return super.deposit(account, amount + (random.nextInt(30) == 0 ? 1 : 0));
+                return super.deposit(account, amount + bonus);
             }
         }
-        for (int i = 0; i < 5; i++) {
-            assertThat(failure(Moody::new))
-                    .hasMessageFindingMatch("^Moody (is not determ|returns different results)");
-        }
+        assertThat(failure(Moody::new)).hasMessageStartingWith("Moody is not deterministic");
     }
 
     @Test
