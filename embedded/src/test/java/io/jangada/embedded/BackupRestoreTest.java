@@ -45,6 +45,8 @@ final class BackupRestoreTest extends ClusterTestBase {
 
         assertThat(cluster.add(1, 1)).isEqualTo(8);
         assertThat(cluster.node(1).status().appliedIndex()).isGreaterThan(backup.index());
+        assertThat(cluster.node(1).backup(OutputStream.nullOutputStream()).clusterId())
+                .isNotEqualTo(backup.clusterId());
         assertThat(old.propose(Counter.add(1000)).join()).isInstanceOf(RaftOutcome.Rejected.class);
         RequestId retry = new RequestId(session.id(), 1, 1);
         TestCluster.await(
