@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.jangada.api.etcdserverpb.Compare;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
@@ -20,6 +22,7 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
+import io.jangada.server.SessionCalls.Rejection;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -108,6 +111,27 @@ final class CostlyRequestsTest {
                     .hasMessageContaining("the write was applied");
         }
         assertThat(version("once")).isEqualTo(1);
+    }
+
+    @Test
+    void writeInASessionReportsTheBranchOfAnOversizedResponse() {
+        member.awaitLatestClusterVersion();
+        TxnRequest txn =
+                TxnRequest.newBuilder()
+                        .addCompare(Compare.newBuilder().setKey(bytes("absent")).setVersion(1))
+                        .addAllFailure(Collections.nCopies(127, READ_LARGE))
+                        .addFailure(put("in session"))
+                        .build();
+        Channel request =
+                SessionCalls.attempt(member.channel(), SessionCalls.open(member.channel(), 0), 1);
+        Rejection first = Rejection.of(() -> SessionCalls.kv(request).txn(txn));
+        long revision =
+                kv.range(RangeRequest.newBuilder().setKey(bytes("in session")).build())
+                        .getKvs(0)
+                        .getModRevision();
+        assertThat(first).isEqualTo(Rejection.unavailableAfterFailureBranch(revision));
+        assertThat(Rejection.of(() -> SessionCalls.kv(request).txn(txn))).isEqualTo(first);
+        assertThat(version("in session")).isEqualTo(1);
     }
 
     @Test
