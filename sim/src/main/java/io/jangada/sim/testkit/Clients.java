@@ -143,8 +143,8 @@ final class Clients implements Workload<Result> {
                     answer ->
                             end(
                                     attempt,
-                                    answer instanceof Answer.Got<T>(T outcome)
-                                            ? () -> onOutcome.accept(outcome)
+                                    answer instanceof Answer.Got<T> got
+                                            ? () -> onOutcome.accept(got.value())
                                             : onFailure));
         }
 

@@ -54,8 +54,10 @@ public interface Cluster<R> {
                 answer ->
                         done.accept(
                                 switch (answer) {
-                                    case Answer.Got(var applied) -> new Answer.Got<>(applied);
-                                    case Answer.Failed(var how) -> new Answer.Failed<>(how);
+                                    case Answer.Got<Outcome.Applied<R>> got ->
+                                            new Answer.Got<>(got.value());
+                                    case Answer.Failed<Outcome.Applied<R>> failed ->
+                                            new Answer.Failed<>(failed.how());
                                 }));
     }
 
