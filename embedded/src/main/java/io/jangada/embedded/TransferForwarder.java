@@ -71,7 +71,7 @@ final class TransferForwarder {
         Consumer<@Nullable Bytes> onResponse = response -> failed.complete(FAILED.equals(response));
         Bytes request = request(status.currentTerm(), to);
         if (leader.equals(status.self())) {
-            answer(leader, request, onResponse);
+            answer(node, request, onResponse);
         } else {
             transport.ask(leader, request, timeout, onResponse);
         }
@@ -107,6 +107,10 @@ final class TransferForwarder {
 
     /** Handles another member's request; see {@link io.jangada.transport.Answerer}. */
     void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
+        answer(node, request, callback);
+    }
+
+    static void answer(Node<?> node, Bytes request, Consumer<@Nullable Bytes> callback) {
         if (request.size() != REQUEST_BYTES
                 || request.at(0) != TRANSFER
                 || request.buffer().getLong(1) != node.status().currentTerm()) {

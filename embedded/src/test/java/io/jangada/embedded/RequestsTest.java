@@ -12,6 +12,7 @@ import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,55 @@ class RequestsTest extends ClusterTestBase {
         RaftNode<Long> restarted = cluster.start(cluster.founder(1, 1).commandBytesMax(2));
         assertThat(restarted.readLocal(cluster.counter(1)::sum).join()).isEqualTo(5);
         assertRejected(restarted.propose(Counter.add(100)).join(), FailureReason.TOO_LARGE);
+    }
+
+    @Test
+    void snapshotsFollowTheSettingsAndLeadingFollowsTheReplay() throws IOException {
+        RaftNode<Long> node = cluster.start(cluster.founder(1, 1).snapshotAfterEntries(4));
+        for (int command = 0; command < 5; command++) {
+            cluster.add(1, 1);
+        }
+        TestCluster.await("a snapshot", () -> node.status().snapshotIndex() > 0);
+        cluster.stop(1);
+
+        RaftNodeBuilder<Long> builder = cluster.founder(1, 1);
+        Counter counter = cluster.counter(1);
+        CompletableFuture<Long> sumWhenLeading = new CompletableFuture<>();
+        cluster.start(
+                builder.listener(
+                        new RaftListener() {
+                            @Override
+                            public void onLeading(long term) {
+                                sumWhenLeading.complete(counter.sum());
+                            }
+                        }));
+
+        assertThat(sumWhenLeading.join()).isEqualTo(5);
+    }
+
+    @Test
+    void leaderIgnoresMalformedAndOutdatedTransferRequests() throws IOException {
+        RaftNode<Long> node = cluster.start(cluster.founder(1, 1));
+        node.awaitReady().join();
+        TestCluster.await("leading", () -> node.status().isLeader());
+        long term = node.status().term();
+        Bytes valid = TransferForwarder.request(term, new ServerId(2));
+        byte[] otherKind = valid.toArray();
+        otherKind[0]++;
+
+        assertThat(isAnswered(node, valid)).isTrue();
+        assertThat(isAnswered(node, TransferForwarder.request(term - 1, null))).isFalse();
+        assertThat(isAnswered(node, Bytes.owned(otherKind))).isFalse();
+        for (int size = 0; size < valid.size(); size++) {
+            assertThat(isAnswered(node, valid.slice(0, size))).isFalse();
+        }
+    }
+
+    private static boolean isAnswered(RaftNode<Long> node, Bytes request) {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        TransferForwarder.answer(
+                node.node(), request, response -> answered.complete(response != null));
+        return answered.join();
     }
 
     @Test
