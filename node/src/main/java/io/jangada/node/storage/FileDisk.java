@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -301,6 +302,9 @@ public final class FileDisk implements Disk {
             channel.truncate(text.limit());
             taken = new HeldLock(channel, fileKey(file), text.flip());
             return taken;
+        } catch (OverlappingFileLockException reading) {
+            // HELD_LOCKS does not list the shared lock of a ReadOnlyDisk.
+            throw new InUse(directory + " is in use by this process");
         } finally {
             if (taken == null) {
                 channel.close();
