@@ -153,6 +153,10 @@ public final class DirectoryReport {
         if (what.startsWith(directory.resolve(DataDirectory.PEERS).toString())) {
             return "delete that file; the member will create it again";
         }
+        if (what.startsWith(DataDirectory.BOOTS + ": both copies are corrupt")) {
+            return "delete %s, start the member, and re-admit it if its peers refuse it"
+                    .formatted(directory.resolve(DataDirectory.BOOTS));
+        }
         if (what.matches("(?s)the snapshot at index \\d+ cannot be loaded: .*")) {
             return "use a version of the application that reads this snapshot";
         }

@@ -35,16 +35,14 @@ final class DirectoryVerifier {
                 findings.add(refusal(unusable));
             }
             Inspection storage = inspect(disk, record);
-            for (Finding finding : storage.findings()) {
-                findings.add(new Finding(finding.effect(), DataDirectory.reword(finding.what())));
-            }
+            storage.findings().forEach(finding -> findings.add(reword(finding)));
             try {
                 IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
             } catch (IOException unusable) {
                 findings.add(refusal(unusable));
             }
             StorageReader reader = new StorageReader(disk, storage);
-            reader.checkBoots(findings::add);
+            reader.checkBoots(finding -> findings.add(reword(finding)));
             boolean loaded = machine != null && reader.loadNewestSnapshot(machine, findings::add);
             return new DirectoryReport(directory, record, storage, loaded, findings);
         }
@@ -83,6 +81,10 @@ final class DirectoryVerifier {
         } catch (OverlappingFileLockException reading) {
             throw new IOException("another thread is reading the directory", reading);
         }
+    }
+
+    private static Finding reword(Finding finding) {
+        return new Finding(finding.effect(), DataDirectory.reword(finding.what()));
     }
 
     private static Finding refusal(IOException cause) {

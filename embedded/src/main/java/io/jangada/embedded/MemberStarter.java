@@ -173,12 +173,7 @@ final class MemberStarter implements Closeable {
             IncarnationFile incarnations)
             throws IOException {
         Identity identity = recovered.identity();
-        BootGuard guard =
-                BootGuard.open(
-                        recovered.journal().disk(),
-                        identity,
-                        Chance.system()::bits,
-                        System::nanoTime);
+        BootGuard guard = openBootGuard(recovered);
         SortedMap<ServerId, List<Address>> peers = cluster.addresses().sockets();
         boolean listed = peers.remove(self) != null;
         GrpcTransport created =
@@ -198,6 +193,21 @@ final class MemberStarter implements Closeable {
             created.markAddedAt(cluster.joined() ? recovered.firstIndexWith(self) : 0);
         }
         return created;
+    }
+
+    private BootGuard openBootGuard(Opening.Recovered recovered) throws IOException {
+        try {
+            return BootGuard.open(
+                    recovered.journal().disk(),
+                    recovered.identity(),
+                    Chance.system()::bits,
+                    System::nanoTime);
+        } catch (IOException unusable) {
+            String reason = Objects.requireNonNullElse(unusable.getMessage(), unusable.toString());
+            throw new IOException(
+                    "directory " + settings.directory() + ": " + DataDirectory.reword(reason),
+                    unusable);
+        }
     }
 
     /** Starts the member, which takes over everything that {@link #open} has acquired. */

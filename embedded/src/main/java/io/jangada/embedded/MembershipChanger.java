@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
@@ -85,7 +86,7 @@ final class MembershipChanger {
             case ReadmissionPlan.Ready(var readmission) ->
                     new MembershipChange.Readmit(id, readmission);
             case ReadmissionPlan.Rejected(String reason) ->
-                    throw new RaftException(FailureReason.INVALID, reason);
+                    throw new RaftException(FailureReason.INVALID, DataDirectory.reword(reason));
         };
     }
 

@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongPredicate;
 
 /** Backups of running members, and the clusters that are restored from them. */
 @Tag("long")
@@ -63,6 +64,28 @@ final class BackupRestoreTest extends ClusterTestBase {
         cluster.start(cluster.builder(4).join(cluster.address(1)).listen(cluster.address(3)));
         assertThat(added.join().voters()).containsExactly(1L, 2L, 4L);
         assertThat(cluster.sum(4)).isEqualTo(8);
+    }
+
+    @Test
+    void memberThatIsRestoredAgainIsRefusedAndToldToJoin() throws IOException {
+        Path file = root.resolve("backup");
+        RestoreRefusalTest.writeBackup(file, "test", RestoreRefusalTest.sum(5));
+        for (long id = 1; id <= 3; id++) {
+            cluster.founder(id, 3).restore(file);
+        }
+        cluster.startFounders(3);
+        cluster.add(3, 1);
+        cluster.stop(3);
+
+        Path again = root.resolve("again");
+        cluster.founder(3, 3).directory(again).restore(file);
+        cluster.start(cluster.founder(3, 3).directory(again));
+        LongPredicate refuses = id -> cluster.node(id).status().refusedMembers().contains(3L);
+        TestCluster.await("the refusal", () -> refuses.test(1) || refuses.test(2));
+        assertFails(
+                cluster.node(refuses.test(1) ? 1 : 2).readmitMember(3),
+                FailureReason.INVALID,
+                "empty its data directory, start it with join, and try again");
     }
 
     @Test

@@ -85,10 +85,18 @@ final class QuorumRecoveryTest extends ClusterTestBase {
         assertThatIOException()
                 .isThrownBy(() -> cluster.founder(1, 3).start())
                 .withMessageEndingWith("call OfflineTools.forceNewCluster again");
+        assertThat(OfflineTools.verify(directory).toString()).contains("to do: repeat that call");
+        assertThatIOException()
+                .isThrownBy(() -> OfflineTools.forceNewCluster(directory, "bad", 1))
+                .withMessageEndingWith("not bad");
+        assertThat(recordFile).hasBinaryContent(oldRecord);
         String newId = OfflineTools.forceNewCluster(directory, oldId, 1);
 
         // A crash before the last step leaves the old record, also for the next recovery.
         Files.write(recordFile, oldRecord);
+        assertThatIOException()
+                .isThrownBy(() -> OfflineTools.forceNewCluster(directory, oldId, 1))
+                .withMessageEndingWith("just start the member");
         cluster.start(cluster.founder(1, 3));
         assertThat(cluster.add(1, 1)).isEqualTo(6);
         cluster.stop(1);
@@ -105,6 +113,64 @@ final class QuorumRecoveryTest extends ClusterTestBase {
         assertThatIOException()
                 .isThrownBy(() -> OfflineTools.forceNewCluster(cluster.directory(1), id, 1))
                 .withMessageContaining("its log is empty");
+    }
+
+    @Test
+    void removedMemberServesAsSurvivor() throws IOException {
+        cluster.startFounders(2);
+        cluster.add(1, 5);
+        TestCluster.await("version 2", () -> cluster.node(2).status().clusterVersion() == 2);
+        cluster.node(2).transferLeadership(2).join();
+        cluster.node(2).removeMember(2).join();
+        cluster.stop(2);
+        cluster.stop(1);
+
+        DirectoryReport report = OfflineTools.verify(cluster.directory(2));
+        OfflineTools.forceNewCluster(report.directory(), report.clusterId(), 2);
+        RaftNode<Long> survivor = cluster.start(cluster.founder(2, 2));
+        assertThat(cluster.add(2, 1)).isEqualTo(6);
+        var added = survivor.addMember(4, cluster.address(4));
+        cluster.start(cluster.joiner(4, 2));
+        assertThat(added.join().voters()).containsExactly(2L, 4L);
+        cluster.stop(2);
+        cluster.start(cluster.founder(2, 2));
+        assertThat(cluster.add(4, 1)).isEqualTo(7);
+    }
+
+    @Test
+    void refusedMemberServesAsSurvivor() throws IOException {
+        cluster.startFounders(2);
+        cluster.add(2, 5);
+        cluster.stop(2);
+        Path older = root.resolve("older");
+        SafeDefaultsTest.copy(cluster.directory(2), older);
+        cluster.start(cluster.founder(2, 2));
+        cluster.add(2, 100);
+        cluster.stop(2);
+        RaftNode<Long> refused = cluster.start(cluster.founder(2, 2).directory(older));
+        TestCluster.await("the ruling", () -> refused.status().stopReason().isPresent());
+        cluster.stop(2);
+        cluster.stop(1);
+
+        OfflineTools.forceNewCluster(older, OfflineTools.verify(older).clusterId(), 2);
+        cluster.start(cluster.founder(2, 2).directory(older));
+        assertThat(cluster.add(2, 1)).isEqualTo(6);
+    }
+
+    @Test
+    void learnerServesAsSurvivor() throws IOException {
+        cluster.startFounders(1);
+        cluster.add(1, 5);
+        cluster.node(1).addLearner(2, cluster.address(2)).join();
+        cluster.start(cluster.joiner(2, 1));
+        cluster.add(2, 1);
+        cluster.stop(2);
+        cluster.stop(1);
+
+        Path directory = cluster.directory(2);
+        OfflineTools.forceNewCluster(directory, OfflineTools.verify(directory).clusterId(), 2);
+        cluster.start(cluster.joiner(2, 1));
+        assertThat(cluster.add(2, 1)).isEqualTo(7);
     }
 
     /** Recovery writes the identity first and the vote next. */

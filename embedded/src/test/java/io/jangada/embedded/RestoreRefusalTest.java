@@ -11,6 +11,7 @@ import io.jangada.node.Image;
 import io.jangada.node.storage.Finding;
 import io.jangada.raft.Bytes;
 
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,10 +154,32 @@ final class RestoreRefusalTest {
     }
 
     @Test
-    void memberDoesNotStartAfterAnInterruptedRestore() throws IOException {
-        Files.createFile(Files.createDirectories(directory).resolve(DataDirectory.RESTORING));
-        assertThatIOException()
-                .isThrownBy(() -> cluster.founder(1, 1).start())
-                .withMessageEndingWith("delete the directory and restore again");
+    void crashWhileWritingTheMarkerCountsAsAnUnfinishedRestore() throws IOException {
+        Files.createDirectories(directory);
+        Files.createFile(directory.resolve(DataDirectory.RESTORING + ".new"));
+        assertUnfinishedRestore("1");
+    }
+
+    @Test
+    void crashBeforeDeletingTheMarkerCountsAsAnUnfinishedRestore() throws IOException {
+        cluster.founder(1, 1).restore(file);
+        String clusterId = OfflineTools.verify(directory).clusterId();
+        Files.createFile(directory.resolve(DataDirectory.RESTORING));
+        assertUnfinishedRestore(clusterId);
+        DirectoryReport report = OfflineTools.verify(directory);
+        assertThat(report.canStart()).isFalse();
+        assertThat(report.toString()).contains("to do: delete the directory and restore again");
+    }
+
+    private void assertUnfinishedRestore(String clusterId) {
+        for (ThrowingCallable call :
+                List.<ThrowingCallable>of(
+                        () -> cluster.founder(1, 1).start().close(),
+                        () -> cluster.founder(1, 1).restore(file),
+                        () -> OfflineTools.forceNewCluster(directory, clusterId, 1))) {
+            assertThatIOException()
+                    .isThrownBy(call)
+                    .withMessageEndingWith("delete the directory and restore again");
+        }
     }
 }

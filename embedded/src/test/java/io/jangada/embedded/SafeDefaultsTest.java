@@ -27,7 +27,7 @@ class SafeDefaultsTest extends ClusterTestBase {
     private final Instant now = Instant.now();
     private final Instant later = now.plus(Duration.ofDays(1));
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file)));

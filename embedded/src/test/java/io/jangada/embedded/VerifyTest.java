@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.node.storage.Finding;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+@Tag("long")
 final class VerifyTest {
     @TempDir private Path folder;
 
@@ -79,6 +81,51 @@ final class VerifyTest {
                 .contains("peers is corrupt", "delete that file")
                 .contains("cannot be loaded", "a version of the application that reads")
                 .endsWith("damaged");
+    }
+
+    @Test
+    void corruptBootsFileCostsTheOnlyMemberNoData() throws IOException {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            cluster.startFounders(1);
+            cluster.add(1, 5);
+            cluster.stop(1);
+            Path boots = cluster.directory(1).resolve("member/boots");
+            Files.write(boots, new byte[(int) Files.size(boots)]);
+
+            DirectoryReport report = OfflineTools.verify(cluster.directory(1));
+            assertThat(report.canStart()).isFalse();
+            assertThat(report.toString())
+                    .contains("what to do: delete " + boots)
+                    .doesNotContain("restore a backup", "jangada member");
+            assertThatIOException()
+                    .isThrownBy(() -> cluster.founder(1, 1).start())
+                    .withMessageStartingWith("directory " + cluster.directory(1) + ": member/boots")
+                    .withMessageContaining("call readmitMember");
+
+            Files.delete(boots);
+            cluster.startFounders(1);
+            assertThat(cluster.add(1, 1)).isEqualTo(6);
+        }
+    }
+
+    @Test
+    void memberDoesNotStartWhileThisProcessVerifiesItsDirectory() throws IOException {
+        Path backup = folder.resolve("backup");
+        RestoreRefusalTest.writeBackup(backup, "test", RestoreRefusalTest.sum(5));
+        TestCluster cluster = new TestCluster(folder);
+        cluster.founder(1, 1).restore(backup);
+        Counter starting =
+                new Counter() {
+                    @Override
+                    public void readSnapshot(InputStream in) throws IOException {
+                        super.readSnapshot(in);
+                        assertThatIOException()
+                                .isThrownBy(() -> cluster.founder(1, 1).start())
+                                .withMessageContaining("is in use by this process");
+                    }
+                };
+        assertThat(OfflineTools.verify(cluster.directory(1), starting).findings()).isEmpty();
+        assertThat(starting.sum()).isEqualTo(5);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal;
 
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
@@ -31,6 +32,9 @@ public final class DataDirectory implements Closeable {
 
     /** The file with the incarnation that each peer reported for its data directory. */
     public static final String PEERS = "peers";
+
+    /** The file with the member's own boots. */
+    public static final String BOOTS = MEMBER + "/" + BootFile.FILE;
 
     /** A marker file that exists while a restore into the directory is unfinished. */
     public static final String RESTORING = "restoring";
@@ -107,14 +111,21 @@ public final class DataDirectory implements Closeable {
     }
 
     public static void requireNoUnfinishedRestore(Path path) throws IOException {
-        if (Files.exists(path.resolve(RESTORING))) {
+        // The second name is the marker's while it is being written.
+        if (Files.exists(path.resolve(RESTORING))
+                || Files.exists(path.resolve(RESTORING + ".new"))) {
             throw new IOException("a restore into " + path + " " + UNFINISHED_RESTORE);
         }
     }
 
-    /** Replaces the storage's advice for operators of the server. */
+    /** Replaces the node's advice for operators of the server. */
     public static String reword(String reason) {
-        return reason.replace("start it once more with --force-new-cluster", UNFINISHED_FORCE);
+        return reason.replace("start it once more with --force-new-cluster", UNFINISHED_FORCE)
+                .replace(
+                        "--initial-cluster-state existing and all members in --initial-cluster",
+                        "join")
+                .replaceAll("run \"jangada member readmit \\p{XDigit}+\"", "call readmitMember")
+                .replaceFirst("^" + BootFile.FILE + ": ", BOOTS + ": ");
     }
 
     public Path path() {

@@ -48,6 +48,10 @@ public final class BackupWriter {
         if (directory == null || Files.isDirectory(file)) {
             throw new IOException(file + " is a directory; give the name of the backup file");
         }
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            // The rename would replace the device or pipe itself.
+            throw new IOException(file + " is not a regular file; pass an OutputStream instead");
+        }
         if (!Files.isDirectory(directory)) {
             throw new IOException("cannot write " + file + ": its directory does not exist");
         }

@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -111,6 +114,17 @@ final class BackupFormatTest {
                 .hasMessageStartingWith("cluster version " + future + " is not supported");
         assertThatThrownBy(() -> read(write(header(2, 0), state(1))))
                 .hasMessage("the header has the invalid index 0");
+    }
+
+    @Test
+    void doesNotReplaceASpecialFile(@TempDir Path folder) throws IOException {
+        Path socket = folder.resolve("s");
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(socket));
+            assertThatThrownBy(() -> BackupWriter.write(HEADER, Image.of(Bytes.EMPTY), socket))
+                    .hasMessageContaining("is not a regular file");
+        }
+        assertThat(Files.isRegularFile(socket)).isFalse();
     }
 
     @Test
