@@ -13,6 +13,7 @@ import io.jangada.sim.nemesis.OneWayPartitionRow;
 import io.jangada.sim.nemesis.PartialPartitionRow;
 import io.jangada.sim.nemesis.PausedLeaderRow;
 import io.jangada.sim.nemesis.RollingUpgradeRow;
+import io.jangada.sim.nemesis.SessionRetryRow;
 import io.jangada.sim.nemesis.SlowDiskRow;
 import io.jangada.sim.nemesis.SnapshotInterruptionRow;
 import io.jangada.sim.seed.ClusterPowerCutRow;
@@ -84,6 +85,7 @@ record RowResult(
                             Map.entry(15, () -> new DiskRollbackRow(DiskRollbackRow.RUNS_REQUIRED)),
                             Map.entry(22, () -> new MembershipChurnRow(CHANGE_RUNS)),
                             Map.entry(23, () -> new LeadershipTransferRow(SEEDS)),
+                            Map.entry(24, SessionRetryRow::new),
                             Map.entry(25, () -> new SnapshotInterruptionRow(1, 1)),
                             Map.entry(
                                     26,

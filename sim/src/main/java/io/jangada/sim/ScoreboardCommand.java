@@ -33,9 +33,9 @@ import java.util.concurrent.Callable;
             "  11  slow and stuck disks              21  clock jumps and drift",
             "  12  power cuts of all members         22  membership changes with crashes",
             "  13  crashes in critical operations    23  leadership transfers",
-            "  14  corruption of every stored byte   25  interrupted snapshot transfers",
-            "  15  wiped and rolled-back disks       26  rolling upgrades",
-            "  16  lost and duplicated messages"
+            "  14  corruption of every stored byte   24  client retries in sessions",
+            "  15  wiped and rolled-back disks       25  interrupted snapshot transfers",
+            "  16  lost and duplicated messages      26  rolling upgrades"
         },
         footer = {
             "",

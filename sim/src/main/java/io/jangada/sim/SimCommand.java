@@ -108,9 +108,10 @@ final class SimCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "Run only this workload: key-value, database, rolling-upgrade (key-value while"
-                        + " the members are upgraded one by one), or disk-rollback (key-value while"
-                        + " disks are wiped, rolled back and cloned). By default each seed of the"
-                        + " mix runs the first two, and the other families run key-value.")
+                        + " the members are upgraded one by one), disk-rollback (key-value while"
+                        + " disks are wiped, rolled back and cloned), or sessions (clients retry"
+                        + " their writes in sessions). By default each seed of the mix runs the"
+                        + " first two, and the other families run key-value.")
     @Nullable String workload;
 
     @Option(

@@ -2,6 +2,7 @@ package io.jangada.sim.seed;
 
 import io.jangada.kv.Result;
 import io.jangada.sim.load.DatabaseLoad;
+import io.jangada.sim.load.SessionLoad;
 import io.jangada.sim.world.World;
 
 import java.util.List;
@@ -21,7 +22,9 @@ public enum WorkloadKind {
     /** {@link #KEY_VALUE} during a rolling upgrade; see {@link World#withRollingUpgrade}. */
     ROLLING_UPGRADE,
     /** {@link #KEY_VALUE} while disks go back in time; see {@link World#withDiskRollbacks}. */
-    DISK_ROLLBACK;
+    DISK_ROLLBACK,
+    /** {@link SessionLoad}, during a rolling upgrade if the seed is a multiple of 3. */
+    SESSIONS;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
@@ -29,6 +32,7 @@ public enum WorkloadKind {
             case KEY_VALUE -> scene.world();
             case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
             case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
+            case SESSIONS -> sessions(scene);
             case DATABASE ->
                     new World<>(
                             scene.seed(),
@@ -36,6 +40,19 @@ public enum WorkloadKind {
                             scene.troubles(),
                             new DatabaseLoad(scene.load()));
         };
+    }
+
+    private static World<Result> sessions(Scene scene) {
+        World<Result> world =
+                SessionLoad.world(
+                        scene.seed(),
+                        scene.setup(),
+                        scene.troubles(),
+                        scene.load(),
+                        SessionLoad.Flood.NONE);
+        return scene.seed() % 3 == 0
+                ? world.withRollingUpgrade()
+                : world.withLatestClusterVersion();
     }
 
     /** The name on a command line. */
@@ -54,7 +71,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade or disk-rollback"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback or sessions"
                                         .formatted(word)));
     }
 

@@ -19,10 +19,18 @@ import java.util.zip.CRC32C;
  * It keeps a digest of everything applied, which it stores in the header of each snapshot.
  */
 final class MonitoredStateMachine<R> implements StateMachine<R> {
+    /** Is called on the apply thread, while the member's replicated state is that of the index. */
+    interface Listener {
+        void onApplied(long index, boolean restored);
+
+        void onSnapshot(long index);
+    }
+
     private final StateMachine<R> machine;
     private final Workload<R> workload;
     private final InvariantOracle oracle;
     private final ServerId id;
+    private @Nullable Listener listener;
     private long state = 1;
     private long index;
     private int clusterVersion = ClusterVersion.INITIAL;
@@ -38,6 +46,10 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
         this.workload = workload;
         this.oracle = oracle;
         this.id = id;
+    }
+
+    void listen(Listener next) {
+        listener = next;
     }
 
     long appliedIndex() {
@@ -105,6 +117,9 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     public void applied(long index) {
         machine.applied(index);
         this.index = index;
+        if (listener != null) {
+            listener.onApplied(index, restoredDigest != null);
+        }
         if (restoredDigest != null) {
             oracle.snapshotRestored(id, index, state, restoredDigest.value());
             restoredDigest = null;
@@ -114,6 +129,9 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
 
     @Override
     public @Nullable Image snapshot() {
+        if (listener != null) {
+            listener.onSnapshot(index);
+        }
         Image image = machine.snapshot();
         return image == null
                 ? null

@@ -244,6 +244,7 @@ final class SimHost<R> {
                         WitnessObserver.instruments(world, this),
                         world.versionsAtStart(this));
         member = started;
+        world.started(this, started, watched);
         agents.add(started.driver());
         agents.add(started.applier());
         agents.add(started.snapshotWorker());

@@ -110,6 +110,7 @@ public final class World<R> {
     private @Nullable RollingUpgrade upgrade;
     private @Nullable VersionAdvertisements advertisements;
     private @Nullable DiskRollbacks rollbacks;
+    private @Nullable SessionTableCheck sessions;
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
     private int commandBytesMax;
@@ -224,6 +225,15 @@ public final class World<R> {
     public World<R> withDiskRollbacks() {
         rollbacks = new DiskRollbacks(this, KeyedRandom.of(seed, "rollbacks", 0));
         return this;
+    }
+
+    /**
+     * Checks the members' session tables (I15), and returns the check to which clients report.
+     * Internal to Jangada: not part of the simulator's API for embedders.
+     */
+    public SessionLifetimeCheck checkSessions() {
+        sessions = new SessionTableCheck(this);
+        return sessions.lifetimes();
     }
 
     /**
@@ -392,6 +402,9 @@ public final class World<R> {
                     if (upgrade != null) {
                         upgrade.check().onStep(host, raft, input, payloads, outputs);
                     }
+                    if (sessions != null) {
+                        sessions.onStep(host, raft, input, payloads, outputs);
+                    }
                     stateCoverage.stepped(host.number, input, raft.status());
                     recoveryCheck.checkWorstPowerCut(host, outputs);
                     if (input instanceof Input.Compact(long upTo)) {
@@ -454,6 +467,12 @@ public final class World<R> {
         MonitoredStateMachine<R> machine = new MonitoredStateMachine<>(workload, oracle, host.id);
         startups.started(host, machine);
         return machine;
+    }
+
+    void started(SimHost<R> host, Member<R> member, MonitoredStateMachine<R> machine) {
+        if (sessions != null) {
+            sessions.onStart(host, member, machine);
+        }
     }
 
     void recovered(SimHost<R> host, Opening.Recovered recovered) {

@@ -1,0 +1,197 @@
+package io.jangada.sim.load;
+
+import io.jangada.database.Database;
+import io.jangada.kv.Result;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
+import io.jangada.node.session.SessionLimits;
+import io.jangada.raft.Bytes;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.SessionLifetimeCheck;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.Workload;
+import io.jangada.sim.world.World;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The sessions workload, which checks I15: clients write to the product's database in sessions, and
+ * retry most writes several times. One object serves one run.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public final class SessionLoad implements Workload<Result> {
+    /** The limit of the session table that a further client exceeds. */
+    public enum Flood {
+        NONE,
+        /** {@link SessionLimits#SESSIONS_MAX}, so that sessions are evicted. */
+        SESSIONS,
+        /** {@link SessionLimits#CACHE_BYTES_MAX}, so that responses are dropped. */
+        RESPONSES
+    }
+
+    /** What the clients of a run share. */
+    record Context(
+            SessionLoad load,
+            Cluster<Result> cluster,
+            SessionCalls calls,
+            WriteLedger ledger,
+            SessionCommands commands) {}
+
+    private static final long COMPACTION_INTERVAL_NANOS = 1_000_000_000;
+
+    private final KeyValueLoad.Size size;
+    private final Flood flood;
+    private final int entryBytesMax;
+    private final ViolationReporter reporter = new ViolationReporter();
+    private final WriteLedger ledger = new WriteLedger(reporter);
+    private final List<SessionClient> clients = new ArrayList<>();
+    private @Nullable SessionLifetimeCheck lifetimes;
+    private boolean stopped;
+    private long acknowledged;
+    private long revision;
+
+    private SessionLoad(KeyValueLoad.Size size, Flood flood, int entryBytesMax) {
+        this.size = size;
+        this.flood = flood;
+        this.entryBytesMax = entryBytesMax;
+    }
+
+    /**
+     * Returns a simulation with this workload. Before running it, call {@link
+     * World#withRollingUpgrade} or {@link World#withLatestClusterVersion}.
+     *
+     * @param size of which the number of clients and their pause are used
+     */
+    public static World<Result> world(
+            long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size, Flood flood) {
+        SessionLoad load = new SessionLoad(size, flood, setup.limits().payloadBytesMax());
+        World<Result> world = new World<>(seed, setup, faults, load);
+        load.lifetimes = world.checkSessions();
+        return world.withCommandBytesMax(SessionCommands.COMMAND_BYTES_MAX);
+    }
+
+    @Override
+    public StateMachine<Result> machine() {
+        return new LedgerDatabase();
+    }
+
+    /** The product's database, which tells the ledger what it applies. */
+    private final class LedgerDatabase implements StateMachine<Result> {
+        private final Database database = new Database();
+
+        @Override
+        public Result apply(long index, Bytes command) {
+            Result result = database.apply(index, command);
+            ledger.onApplied(index, command, result);
+            revision = Math.max(revision, database.store().revision());
+            return result;
+        }
+
+        @Override
+        public ResultCodec<Result> resultCodec() {
+            return database.resultCodec();
+        }
+
+        @Override
+        public void clusterVersionRaised(int version) {
+            database.clusterVersionRaised(version);
+        }
+
+        @Override
+        public boolean maintain() {
+            return database.maintain();
+        }
+
+        @Override
+        public Image snapshot() {
+            return database.snapshot();
+        }
+
+        @Override
+        public Loader restorer() {
+            return database.restorer();
+        }
+    }
+
+    @Override
+    public long digest(Result result) {
+        return HistoryMapper.digest(result);
+    }
+
+    @Override
+    public void start(Cluster<Result> cluster) {
+        reporter.connect(cluster);
+        SessionCommands commands =
+                new SessionCommands(cluster.choice("session commands", 0), entryBytesMax);
+        SessionCalls calls =
+                new SessionCalls(cluster, Objects.requireNonNull(lifetimes), entryBytesMax);
+        Context context = new Context(this, cluster, calls, ledger, commands);
+        for (int number = 0; number < size.clients(); number++) {
+            clients.add(new SessionClient(context, number, size.pause()));
+        }
+        clients.forEach(SessionClient::start);
+        switch (flood) {
+            case NONE -> {}
+            case SESSIONS ->
+                    new SessionFlood(context, SessionLimits.SESSIONS_MAX + 500, commands::put)
+                            .start();
+            case RESPONSES -> {
+                int fit = SessionLimits.CACHE_BYTES_MAX / SessionLimits.RESPONSE_BYTES_MAX;
+                new SessionFlood(context, fit + fit / 2, commands::withLargestCachedResponse)
+                        .start();
+            }
+        }
+        compactRegularly(cluster, cluster.choice("compaction", 0));
+    }
+
+    /** Keeps the store small, with commands outside any session. */
+    private void compactRegularly(Cluster<Result> cluster, Choice choice) {
+        cluster.after(
+                COMPACTION_INTERVAL_NANOS,
+                () -> {
+                    if (!stopped) {
+                        Bytes command = SessionCommands.compact(revision);
+                        cluster.propose(choice.below(cluster.members()), command, answer -> {});
+                        compactRegularly(cluster, choice);
+                    }
+                });
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    @Override
+    public boolean isIdle() {
+        return clients.stream().allMatch(SessionClient::isIdle);
+    }
+
+    @Override
+    public long acknowledged() {
+        return acknowledged;
+    }
+
+    void countAcknowledged() {
+        acknowledged++;
+    }
+
+    /** Always null, because violations are reported as they occur. */
+    @Override
+    public @Nullable String check() {
+        return null;
+    }
+}

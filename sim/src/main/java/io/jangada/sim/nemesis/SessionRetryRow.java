@@ -1,0 +1,147 @@
+package io.jangada.sim.nemesis;
+
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.load.SessionLoad;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
+import io.jangada.sim.seed.SeedRunner;
+import io.jangada.sim.seed.WorkloadKind;
+import io.jangada.sim.storage.RowTally;
+import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.world.SessionCase;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.World;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Scoreboard row 24: clients retry their requests at random members, under the faults of several
+ * families. Two further runs fill the session table and its cache while members crash. A retry
+ * counts only if it went through the log and was answered.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public final class SessionRetryRow implements ScoreboardRow {
+    private static final long RETRIES_REQUIRED = 1_000_000;
+    private static final int PARTS = 20;
+    private static final int SEEDS_PER_PART_MAX = 100;
+    private static final long SECOND = FaultScenarioRun.SECOND;
+    private static final List<Family> FAMILIES =
+            List.of(
+                    Family.SWARM,
+                    Family.CRASH,
+                    Family.NETWORK,
+                    Family.MEMBERS,
+                    Family.POWER,
+                    Family.PARTITION,
+                    Family.SUCCESSION);
+
+    private static final String RUNS = "runs";
+    private static final String WRITES = "writes acknowledged";
+    private static final String LEADERS = "leaders";
+    private static final String UPGRADES = "cluster version raised";
+
+    @Override
+    public int number() {
+        return 24;
+    }
+
+    @Override
+    public String title() {
+        return "client retries, sent to any member, across failures";
+    }
+
+    @Override
+    public List<Part> parts() {
+        List<Part> parts =
+                new ArrayList<>(ScoreboardRow.forEachSeed(PARTS, SessionRetryRow::runPart));
+        parts.add(SessionRetryRow::runFloods);
+        return parts;
+    }
+
+    /** Runs seeds until this part has its share of the retries. */
+    private static void runPart(long firstSeed, RowTally tally) {
+        String retries = SessionCase.RETRY_ANSWERED.label();
+        long enough = tally.of(retries) + RETRIES_REQUIRED / PARTS;
+        for (long i = 0; i < SEEDS_PER_PART_MAX && tally.of(retries) < enough; i++) {
+            run(firstSeed + i * PARTS, tally);
+        }
+    }
+
+    static void run(long seed, RowTally tally) {
+        Family family = FAMILIES.get(Math.floorMod(seed, FAMILIES.size()));
+        Scene scene = Draw.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
+        String name = "%s, seed %d".formatted(family.displayName(), seed);
+        record(name, WorkloadKind.SESSIONS.world(scene).run(), tally);
+    }
+
+    static void runFloods(RowTally tally) {
+        flood(SessionLoad.Flood.SESSIONS, 12_000, tally);
+        flood(SessionLoad.Flood.RESPONSES, 1_000, tally);
+    }
+
+    /** The leader crashes every few seconds, and needs a snapshot when it returns. */
+    private static void flood(SessionLoad.Flood flood, int snapshotEntries, RowTally tally) {
+        Setup usual = FaultScenarioRun.setup(3, 20 * SECOND);
+        Setup setup =
+                new Setup(
+                        usual.members(),
+                        usual.voters(),
+                        usual.core(),
+                        usual.limits(),
+                        usual.applyLagMax(),
+                        usual.proposalsMax(),
+                        usual.troubled(),
+                        usual.narrow(),
+                        new SnapshotPolicy(
+                                1L << 30, snapshotEntries, 60 * SECOND, 0, 0, 1L << 30, SECOND),
+                        usual.pace());
+        List<Trouble> faults = new ArrayList<>();
+        for (long at = 3 * SECOND; at < setup.troubled(); at += 7 * SECOND) {
+            faults.add(new Trouble.Crash(at, 0, 5 * SECOND));
+        }
+        KeyValueLoad.Size size = new KeyValueLoad.Size(2, 4, SECOND / 10, 256);
+        World<?> world = SessionLoad.world(1, setup, faults, size, flood);
+        record("flood of " + flood, world.withLatestClusterVersion().run(), tally);
+    }
+
+    private static void record(String name, World.Run run, RowTally tally) {
+        tally.count(RUNS);
+        tally.count(WRITES, run.acknowledged());
+        tally.count(LEADERS, run.leaders());
+        tally.count(UPGRADES, run.coverage().of(UPGRADES));
+        for (SessionCase each : SessionCase.values()) {
+            tally.count(each.label(), run.coverage().of(each.label()));
+        }
+        if (run.violation() != null) {
+            tally.recordViolation(name + ": " + run.violation());
+        }
+    }
+
+    @Override
+    public boolean passed(RowTally tally) {
+        return tally.violationCount() == 0
+                && tally.of(SessionCase.RETRY_ANSWERED.label()) >= RETRIES_REQUIRED
+                && tally.of(UPGRADES) > 0
+                && Stream.of(SessionCase.values()).allMatch(each -> tally.of(each.label()) > 0);
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return "%,d retries answered in %,d runs with %,d rolling upgrades: %,d by another member, %,d in a later term; %,d sessions expired and %,d were evicted"
+                .formatted(
+                        counts.getOrDefault(SessionCase.RETRY_ANSWERED.label(), 0L),
+                        counts.getOrDefault(RUNS, 0L),
+                        counts.getOrDefault(UPGRADES, 0L),
+                        counts.getOrDefault(SessionCase.RETRY_AT_OTHER_MEMBER.label(), 0L),
+                        counts.getOrDefault(SessionCase.RETRY_IN_LATER_TERM.label(), 0L),
+                        counts.getOrDefault(SessionCase.EXPIRED.label(), 0L),
+                        counts.getOrDefault(SessionCase.EVICTED.label(), 0L));
+    }
+}

@@ -1,0 +1,148 @@
+package io.jangada.sim.world;
+
+import io.jangada.node.Member;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionStats;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/**
+ * Checks the members' side of I15: a request is executed at one index, and members at the same
+ * index have the same session table. It passes the newest table to {@link SessionLifetimeCheck}.
+ */
+final class SessionTableCheck {
+    /** A larger table is read only for snapshots, and once in {@link #LARGE_TABLE_STRIDE}. */
+    private static final int SMALL_TABLE_BYTES = 256 << 10;
+
+    private static final int LARGE_TABLE_STRIDE = 512;
+    private static final int ROW_BYTES = 64;
+
+    private record Request(SessionId session, long sequence) {}
+
+    private final World<?> world;
+    private final SessionLifetimeCheck lifetimes;
+    private final Map<Request, Long> executedAt = new HashMap<>();
+    private final Map<Long, Long> tableDigests = new HashMap<>();
+    private final boolean[] downloaded;
+    private long highestApplied;
+
+    SessionTableCheck(World<?> world) {
+        this.world = world;
+        this.lifetimes = new SessionLifetimeCheck(world);
+        this.downloaded = new boolean[world.hosts().size()];
+    }
+
+    SessionLifetimeCheck lifetimes() {
+        return lifetimes;
+    }
+
+    void onStart(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+        downloaded[host.number] = false;
+        member.observeSessions((index, request) -> onExecuted(host, index, request));
+        machine.listen(
+                new MonitoredStateMachine.Listener() {
+                    @Override
+                    public void onApplied(long index, boolean restored) {
+                        if (restored && member.sessionStats().sessions() > 0) {
+                            count(
+                                    downloaded[host.number]
+                                            ? SessionCase.TABLE_DOWNLOADED
+                                            : SessionCase.TABLE_RESTORED);
+                        }
+                        if (isDue(member.sessionStats(), index)) {
+                            checkTable(host, index, member.encodeSessions());
+                        }
+                        highestApplied = Math.max(highestApplied, index);
+                    }
+
+                    @Override
+                    public void onSnapshot(long index) {
+                        checkTable(host, index, member.encodeSessions());
+                    }
+                });
+    }
+
+    /** Called after each step of a member's core. */
+    void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        downloaded[host.number] |= outputs.stream().anyMatch(Output.Restore.class::isInstance);
+        lifetimes.onStep(host, raft, input, payloads, outputs);
+    }
+
+    private void onExecuted(SimHost<?> host, long index, RequestId id) {
+        long first =
+                executedAt.computeIfAbsent(new Request(id.session(), id.sequence()), key -> index);
+        if (first != index) {
+            report(
+                    "%s executed request %d of session %s at entry %d, and it also ran at entry %d"
+                            .formatted(host.id, id.sequence(), id.session(), index, first));
+        }
+        lifetimes.onExecuted(index, id.session());
+    }
+
+    private boolean isDue(SessionStats stats, long index) {
+        long bytes = stats.cachedBytes() + (long) ROW_BYTES * (stats.sessions() + stats.requests());
+        return bytes <= SMALL_TABLE_BYTES
+                || tableDigests.containsKey(index)
+                || index / LARGE_TABLE_STRIDE > highestApplied / LARGE_TABLE_STRIDE;
+    }
+
+    private void checkTable(SimHost<?> host, long index, Bytes table) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(table.buffer());
+        long digest = (long) table.size() << Integer.SIZE | checksum.getValue();
+        Long known = tableDigests.putIfAbsent(index, digest);
+        if (known == null) {
+            if (index >= highestApplied) {
+                lifetimes.onTable(index, lastUses(table));
+            }
+        } else if (known != digest) {
+            report(
+                    "the session table of %s after entry %d differs from an earlier one there"
+                            .formatted(host.id, index));
+        } else if (!table.isEmpty()) {
+            count(SessionCase.TABLES_COMPARED);
+        }
+    }
+
+    /** Returns each session's last used index. It reads the format with its own code. */
+    private static Map<SessionId, Long> lastUses(Bytes table) {
+        Map<SessionId, Long> sessions = new LinkedHashMap<>();
+        ByteBuffer from = table.buffer();
+        while (from.hasRemaining()) {
+            SessionId id = new SessionId(from.getLong(), from.getLong());
+            skip(from, Integer.BYTES); // the timeout
+            sessions.put(id, from.getLong());
+            skip(from, Long.BYTES); // the first incomplete sequence number
+            for (int requests = from.getInt(); requests > 0; requests--) {
+                skip(from, 3 * Long.BYTES); // the sequence number, index and fingerprint
+                skip(from, from.get()); // the summary
+                skip(from, Math.max(0, from.getInt())); // the response
+            }
+        }
+        return sessions;
+    }
+
+    private static void skip(ByteBuffer from, int bytes) {
+        from.position(from.position() + bytes);
+    }
+
+    private void count(SessionCase reached) {
+        world.coverage().count(reached.label());
+    }
+
+    private void report(String sentence) {
+        world.oracle().report("I15", sentence);
+    }
+}
