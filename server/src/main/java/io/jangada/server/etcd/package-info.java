@@ -3,14 +3,14 @@
  *
  * <p>Start with {@link io.jangada.server.etcd.Services}, which assembles the services and their
  * interceptors. The services are in the sub-packages {@code kv}, {@code watch}, {@code lease},
- * {@code lock}, {@code auth}, {@code cluster} and {@code maintenance}.
+ * {@code lock}, {@code auth}, {@code session}, {@code cluster} and {@code maintenance}.
  *
  * <p>In {@link io.jangada.server.etcd.rpc}, {@code RequestExecutor} checks, proposes or reads, and
  * responds, and {@code CallContext} gives it a call's threads. {@code RequestMapper} and {@code
  * ResponseMapper} convert between protobuf and the store's types.
  *
  * <p>In {@link io.jangada.server.etcd.state}, {@code Replica} is the services' access to the
- * replicated database, and {@code EtcdError} lists every error.
+ * replicated database, and {@code EtcdError} lists etcd's errors.
  *
  * <p>The module's DESIGN.md follows a call from the socket to its response.
  */
