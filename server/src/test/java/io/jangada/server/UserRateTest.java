@@ -72,12 +72,12 @@ final class UserRateTest {
         return endpoint;
     }
 
-    /** Returns how many puts were accepted. */
+    /** Returns how many puts were accepted. A session's own calls would use up the rate. */
     private static int put(String endpoint, String user, String password) {
         int accepted = 0;
         for (int connection = 0; connection < CONNECTIONS; connection++) {
             try (Client client =
-                    Client.builder().endpoints(List.of(endpoint)).user(user, password).build()) {
+                    Client.builder().endpoints(List.of(endpoint)).user(user, password).sessions(false).build()) {
                 for (int call = 0; call < CALLS; call++) {
                     try {
                         client.put("a", "b");

@@ -1,0 +1,101 @@
+package io.jangada.server.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.client.Client;
+import io.jangada.client.Compare;
+import io.jangada.client.Operation;
+import io.jangada.client.VersionedStatus;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.LongConsumer;
+
+/**
+ * The Java client's writes go through kill -9 of the leader: none fails, none has an unknown
+ * outcome, and each has one effect and the response of that effect.
+ */
+@Tag("long")
+final class ExactlyOnceClientIT {
+    private static final int KILLS = 2;
+    private static final int WRITERS = 16;
+    private static final int WRITES_BETWEEN_KILLS = 300;
+
+    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
+
+    private volatile boolean stopping;
+
+    @Test
+    void everyWriteTakesEffectOnceThroughLeaderKills() throws Exception {
+        for (String endpoint : CLUSTER.endpoints()) {
+            Await.until("cluster version 2", () -> clusterVersion(endpoint) >= 2);
+        }
+        Client.Builder builder =
+                Client.builder().endpoints(CLUSTER.endpoints()).timeout(Await.TIMEOUT);
+        try (Client client = builder.build();
+                WriteLoad puts = WriteLoad.start(builder, WRITERS, Duration.ZERO);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Long>> increments = new ArrayList<>();
+            List<Future<Long>> leases = new ArrayList<>();
+            for (int i = 0; i < WRITERS; i++) {
+                String key = "counter/" + i;
+                increments.add(threads.submit(() -> repeat(n -> increment(client, key, n))));
+                // A second grant would leave a lease behind, and a second revocation would fail.
+                leases.add(
+                        threads.submit(() ->
+                                repeat(_ -> client.revokeLease(client.grantLease(3600).id()))));
+            }
+            try {
+                for (int kill = 0; kill < KILLS; kill++) {
+                    puts.awaitMore(WRITES_BETWEEN_KILLS);
+                    LeaderKillScenario.killTheLeader(CLUSTER, puts);
+                }
+                puts.awaitMore(WRITES_BETWEEN_KILLS);
+            } finally {
+                stopping = true;
+            }
+            puts.stop();
+
+            assertThat(puts.unknown()).as("puts with an unknown outcome").isEmpty();
+            assertThat(puts.refused()).as("failed puts").isEmpty();
+            WriteAudit.check(CLUSTER, puts, 0, 1, 2);
+            for (int i = 0; i < WRITERS; i++) {
+                long count = increments.get(i).get();
+                assertThat(client.get("counter/" + i).orElseThrow().version()).isEqualTo(count);
+                assertThat(leases.get(i).get()).isPositive();
+            }
+            assertThat(client.leases().ids()).isEmpty();
+        }
+    }
+
+    private static long clusterVersion(String endpoint) {
+        VersionedStatus status =
+                CLUSTER.client().withTimeout(Await.TIMEOUT).versionedStatus(endpoint);
+        return status.clusterVersion();
+    }
+
+    /** Passes 0, 1, 2 and so on to {@code write} until the test stops, and returns the count. */
+    private long repeat(LongConsumer write) {
+        long count = 0;
+        while (!stopping) {
+            write.accept(count++);
+        }
+        return count;
+    }
+
+    /** A second copy of this transaction would take the failure branch. */
+    private static void increment(Client client, String key, long version) {
+        Compare unchanged =
+                Compare.number(key, Compare.Property.VERSION, Compare.Relation.EQUAL, version);
+        Operation.Txn txn = Operation.Txn.when(unchanged).then(Operation.Put.of(key, ""));
+        assertThat(client.txn(txn).succeeded()).as("%s at version %d", key, version).isTrue();
+    }
+}
