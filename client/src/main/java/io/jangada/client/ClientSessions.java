@@ -1,5 +1,7 @@
 package io.jangada.client;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -110,8 +112,8 @@ final class ClientSessions {
                         endpoint, key -> new ClientSessions(connections.pinnedTo(key)));
     }
 
-    SessionWrite<String> newWrite(Retry retry) {
-        return pool.newWrite(retry);
+    SessionWrite<String> newWrite(Retry retry, MessageLite request) {
+        return pool.newWrite(retry, request.getSerializedSize());
     }
 
     boolean isClosed() {

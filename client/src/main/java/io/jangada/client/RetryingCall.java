@@ -1,5 +1,7 @@
 package io.jangada.client;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -87,7 +89,8 @@ final class RetryingCall<Q, R, T> {
         this.connections = connections;
         this.retry = retry;
         this.sessions = rpc.retryable() == UnaryRpc.Retryable.IN_SESSION ? sessions : null;
-        this.write = this.sessions == null ? null : this.sessions.newWrite(retry);
+        this.write =
+                this.sessions == null ? null : this.sessions.newWrite(retry, (MessageLite) request);
         this.deadlineNanos = System.nanoTime() + timeoutNanos;
     }
 

@@ -77,7 +77,11 @@ final class UserRateTest {
         int accepted = 0;
         for (int connection = 0; connection < CONNECTIONS; connection++) {
             try (Client client =
-                    Client.builder().endpoints(List.of(endpoint)).user(user, password).sessions(false).build()) {
+                    Client.builder()
+                            .endpoints(List.of(endpoint))
+                            .user(user, password)
+                            .sessions(false)
+                            .build()) {
                 for (int call = 0; call < CALLS; call++) {
                     try {
                         client.put("a", "b");

@@ -56,9 +56,14 @@ public final class SessionPool<S> {
         }
     }
 
-    /** Returns the policy of a new write. The caller must {@link SessionWrite#complete} it. */
+    /** Like {@link #newWrite(Retry, int)}, for a small request. */
     public SessionWrite<S> newWrite(Retry retry) {
-        return new SessionWrite<>(this, retry);
+        return newWrite(retry, 0);
+    }
+
+    /** Returns the policy of a new write. The caller must {@link SessionWrite#complete} it. */
+    public SessionWrite<S> newWrite(Retry retry, int requestBytes) {
+        return new SessionWrite<>(this, retry, requestBytes);
     }
 
     /** Records whether the server behind the endpoint receives and honours session headers. */

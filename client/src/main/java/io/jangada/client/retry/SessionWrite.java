@@ -37,6 +37,9 @@ public final class SessionWrite<S> {
      */
     static final int EXPIRIES_MAX = 2;
 
+    /** A larger request may be slow because of its size, and would be as slow on another server. */
+    static final int ABANDONED_BYTES_MAX = 256 << 10;
+
     /** What the caller does next at an endpoint. */
     public enum Step {
         /** Find out whether the endpoint supports sessions. Concurrent writes share one check. */
@@ -53,12 +56,14 @@ public final class SessionWrite<S> {
 
     private final SessionPool<S> pool;
     private final Retry retry;
+    private final int requestBytes;
     private @Nullable Slot<S> slot;
     private boolean withoutSession;
     private boolean mayHaveBeenApplied;
     private int expiries;
 
-    SessionWrite(SessionPool<S> pool, Retry retry) {
+    SessionWrite(SessionPool<S> pool, Retry retry, int requestBytes) {
+        this.requestBytes = requestBytes;
         this.pool = pool;
         this.retry = retry;
     }
@@ -138,12 +143,13 @@ public final class SessionWrite<S> {
     }
 
     /**
-     * Returns the timeout for the next step; see {@link Retry#attemptNanos}. Only a write without a
-     * session cannot abandon a slow server.
+     * Returns the timeout for the next step; see {@link Retry#attemptNanos}. A write waits for a
+     * slow server until its deadline if it has no session or is large.
      */
     public long attemptNanos(int slowAttempts, long nowNanos, long deadlineNanos) {
+        boolean mayAbandon = !withoutSession && requestBytes <= ABANDONED_BYTES_MAX;
         return retry.attemptNanos(
-                !withoutSession, pool.endpoints(), slowAttempts, nowNanos, deadlineNanos);
+                mayAbandon, pool.endpoints(), slowAttempts, nowNanos, deadlineNanos);
     }
 
     /**

@@ -29,7 +29,7 @@ final class SessionWriteTest {
     private long now = Long.MAX_VALUE - SECOND / 2;
 
     private SessionWrite<String> write() {
-        return pool.newWrite(Retry.STANDARD);
+        return pool.newWrite(Retry.STANDARD, SessionWrite.ABANDONED_BYTES_MAX);
     }
 
     private void open(String id) {
@@ -152,6 +152,16 @@ final class SessionWriteTest {
         SessionWrite<String> write = write();
         write.next(1, now);
         assertThat(write.attemptNanos(0, now, now + 5 * SECOND)).isEqualTo(5 * SECOND);
+    }
+
+    @Test
+    void largeWriteWaitsForSlowServerButSurvivesItsFailure() {
+        open("a");
+        SessionWrite<String> write =
+                pool.newWrite(Retry.STANDARD, SessionWrite.ABANDONED_BYTES_MAX + 1);
+        assertThat(write.next(0, now)).isEqualTo(Step.SEND_IN_SESSION);
+        assertThat(write.attemptNanos(0, now, now + 5 * SECOND)).isEqualTo(5 * SECOND);
+        assertThat(decide(write, Failure.UNAVAILABLE)).isEqualTo(new Again(0));
     }
 
     @Test
