@@ -233,7 +233,8 @@ final class ClientSessions {
 
     /**
      * Returns whether the reply says if there are sessions. Any rejection means that there are
-     * none: the write then goes without one, and gets its own response or error.
+     * none: the write then goes without one, and gets its own response or error. A status with a
+     * cause comes from the connection and not from the server.
      */
     private boolean isConclusive(Reply<?> reply) {
         if (reply.response() != null) {
@@ -246,7 +247,7 @@ final class ClientSessions {
         }
         Failure failure = FailureClassifier.classify(reply.status(), true, checks.size());
         return failure == Failure.REFUSED
-                || failure == Failure.BROKEN
+                || (failure == Failure.BROKEN && reply.status().getCause() == null)
                 || (text != null && text.startsWith(HTTP_ERROR_PREFIX));
     }
 

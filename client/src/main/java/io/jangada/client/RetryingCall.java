@@ -173,8 +173,7 @@ final class RetryingCall<Q, R, T> {
         } else if (!refreshToken(status)) {
             Failure failure = classify(preparation.endpoint(), status, preparation.sent());
             // The write itself was not sent, whatever became of the call that it waited for.
-            boolean hopeless = failure == Failure.REFUSED || failure == Failure.BROKEN;
-            Decision decision = decide(hopeless ? Failure.REFUSED : Failure.NOT_SENT);
+            Decision decision = decide(failure == Failure.REFUSED ? failure : Failure.NOT_SENT);
             follow(decision, preparation.endpoint(), failure, status);
         }
     }
