@@ -27,7 +27,7 @@ final class WriteLoad implements AutoCloseable {
     private final List<Thread> writers = new ArrayList<>();
     private final Map<String, Long> acknowledged = new ConcurrentSkipListMap<>();
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
-    private final Set<String> refused = ConcurrentHashMap.newKeySet();
+    private final Map<String, String> refused = new ConcurrentHashMap<>();
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong ended = new AtomicLong();
     private final AtomicLong lastAcknowledged = new AtomicLong(System.nanoTime());
@@ -82,7 +82,7 @@ final class WriteLoad implements AutoCloseable {
         } catch (CallException.OutcomeUnknown maybe) {
             unknown.add(key);
         } catch (CallException noEffect) {
-            refused.add(key);
+            refused.put(key, String.valueOf(noEffect.getMessage()));
         } finally {
             ended.incrementAndGet();
         }
@@ -110,7 +110,12 @@ final class WriteLoad implements AutoCloseable {
 
     /** Returns the keys that the client reported as certainly not written. */
     Set<String> refused() {
-        return refused;
+        return refused.keySet();
+    }
+
+    /** Returns the distinct messages of the refusals. */
+    Set<String> refusalMessages() {
+        return Set.copyOf(refused.values());
     }
 
     /** Returns whether at least one writer is waiting for a response. */
