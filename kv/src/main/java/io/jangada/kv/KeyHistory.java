@@ -85,6 +85,13 @@ final class KeyHistory {
                 .subList(Math.min(firstRetainedSlot(all, all.length, compacted), end), end);
     }
 
+    /** Whether a compaction at {@code compacted} retains any version. */
+    boolean isRetained(long compacted) {
+        @Nullable KeyValue[] all = versions;
+        int first = firstRetainedSlot(all, all.length, compacted);
+        return first < all.length && all[first] != null;
+    }
+
     /** The slot of the first version that a compaction at {@code revision} retains. */
     private static int firstRetainedSlot(@Nullable KeyValue[] all, int size, long revision) {
         int newest = Math.max(0, countUpTo(all, size, revision) - 1);

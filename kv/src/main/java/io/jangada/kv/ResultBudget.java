@@ -28,7 +28,7 @@ public final class ResultBudget {
      * @param bytesMax the size of the result, as {@link #bytesOf} counts it
      * @param keysMax the key-value pairs in the result
      * @param scannedMax the keys that all ranges together may visit, whether or not they return
-     *     them; a deleted key counts until a compaction has removed it
+     *     them; a deleted key counts until its tombstone is compacted
      */
     public ResultBudget(long bytesMax, long keysMax, long scannedMax) {
         if (bytesMax < 0 || keysMax < 0 || scannedMax < 0) {

@@ -19,6 +19,13 @@ record RevisionView(KeyIndex keyIndex, long revision) {
      * The result is empty if {@code budget} is exceeded.
      */
     Result.RangeResult range(Range range, long current, ResultBudget budget) {
+        return range(range, current, 0, budget);
+    }
+
+    /**
+     * For a range in a write: keys that are garbage at {@code compacted} do not count as scanned.
+     */
+    Result.RangeResult range(Range range, long current, long compacted, ResultBudget budget) {
         int limit =
                 range.limit() > 0
                         ? Math.clamp(range.limit(), 1, Integer.MAX_VALUE)
@@ -28,10 +35,11 @@ record RevisionView(KeyIndex keyIndex, long revision) {
         long count = 0;
         long matches = 0;
         for (KeyHistory history : keyIndex.in(range.span())) {
-            if (!budget.tryScan()) {
+            KeyValue kv = liveVersion(history);
+            // Members collect garbage at different times, and must reach the same result.
+            if ((kv != null || history.isRetained(compacted)) && !budget.tryScan()) {
                 break;
             }
-            KeyValue kv = liveVersion(history);
             if (kv == null) {
                 continue;
             }

@@ -143,7 +143,7 @@ public final class Store {
                 RevisionView now = writer.view();
                 RevisionView view =
                         range.revision() > 0 ? new RevisionView(keyIndex, range.revision()) : now;
-                yield view.range(range, writer.revision(), budget);
+                yield view.range(range, writer.revision(), compacted, budget);
             }
             case Put put -> writer.put(put, budget);
             case DeleteRange delete -> writer.delete(delete, budget);

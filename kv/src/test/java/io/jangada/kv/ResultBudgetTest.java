@@ -106,6 +106,27 @@ final class ResultBudgetTest {
         assertThat(exceeds(txn, new ResultBudget(0, 0, 5))).isTrue();
     }
 
+    /** Members collect garbage at different times, and must cache the same responses. */
+    @Test
+    void scannedKeysDoNotDependOnGarbageCollection() {
+        for (boolean collected : List.of(false, true)) {
+            Store store = threeKeys();
+            StoreFixtures.apply(store, StoreFixtures.delete("a"));
+            StoreFixtures.apply(store, StoreFixtures.delete("b"));
+            // This discards the tombstone of a, and retains that of b.
+            StoreFixtures.apply(store, new Compact(store.revision()));
+            if (collected) {
+                StoreFixtures.collectAllGarbage(store);
+            }
+
+            for (int scannedMax : List.of(1, 2)) {
+                ResultBudget budget = new ResultBudget(ANY, ANY, scannedMax);
+                Result _ = store.apply(txn(put("c", "2"), ALL.withCountOnly()), ANY, budget);
+                assertThat(budget.isExceeded()).isEqualTo(scannedMax == 1);
+            }
+        }
+    }
+
     @Test
     void sortedRangeCountsOnlyWhatItReturns() {
         Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
