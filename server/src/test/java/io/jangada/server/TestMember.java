@@ -60,9 +60,8 @@ final class TestMember implements AutoCloseable {
         int port = FreePorts.free();
         List<String> arguments = arguments(directory, port, flags);
         arguments.add(
-                "--initial-cluster=default=http://127.0.0.1:"
-                        + port
-                        + ",b=http://127.0.0.1:1,c=http://127.0.0.1:2");
+                "--initial-cluster=default=http://127.0.0.1:%d,b=http://127.0.0.1:%d,c=http://127.0.0.1:%d"
+                        .formatted(port, FreePorts.free(), FreePorts.free()));
         return begin(arguments);
     }
 
