@@ -78,9 +78,15 @@ public final class AsyncClient {
     /** Runs a transaction atomically. */
     public CompletableFuture<Result.Txn> txn(Operation.Txn txn) {
         return call(
-                UnaryRpc.TXN,
+                sessions != null && onlyReads(txn) ? UnaryRpc.READ_ONLY_TXN : UnaryRpc.TXN,
                 ProtoMapper.toProto(namespace.addPrefix(txn)),
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
+    }
+
+    /** Returns whether a server answers the transaction without the log, as it does a range. */
+    private static boolean onlyReads(Operation.Txn txn) {
+        return txn.success().stream().allMatch(Operation.Get.class::isInstance)
+                && txn.failure().stream().allMatch(Operation.Get.class::isInstance);
     }
 
     /**

@@ -189,7 +189,10 @@ public final class Client implements AutoCloseable {
         return await(async.delete(delete));
     }
 
-    /** Runs a transaction atomically. It is retried like a write, even if it only reads. */
+    /**
+     * Runs a transaction atomically. One whose operations are all gets is retried like a read,
+     * unless {@linkplain Builder#sessions sessions} are off. Any other is retried like a write.
+     */
     public Result.Txn txn(Operation.Txn txn) {
         return await(async.txn(txn));
     }

@@ -232,9 +232,9 @@ final class ClientSessions {
     }
 
     /**
-     * Returns whether the reply says if there are sessions. Any rejection means that there are
-     * none: the write then goes without one, and gets its own response or error. A status with a
-     * cause comes from the connection and not from the server.
+     * Returns whether the reply says if there are sessions. Any rejection but overload means that
+     * there are none: the write then goes without one, and gets its own response or error. A status
+     * with a cause comes from the connection and not from the server.
      */
     private boolean isConclusive(Reply<?> reply) {
         if (reply.response() != null) {
@@ -242,6 +242,7 @@ final class ClientSessions {
         }
         String text = reply.status().getDescription();
         if (!reply.sent()
+                || FailureClassifier.isBusy(text)
                 || (connections.credentials() != null && TokenCredentials.isStale(text))) {
             return false;
         }

@@ -172,6 +172,9 @@ final class RetryingCall<Q, R, T> {
             attemptAt(endpoint);
         } else if (!refreshToken(status)) {
             Failure failure = classify(preparation.endpoint(), status, preparation.sent());
+            if (write != null && FailureClassifier.isBusy(status.getDescription())) {
+                failure = write.classifyBusy();
+            }
             // The write itself was not sent, whatever became of the call that it waited for.
             Decision decision = decide(failure == Failure.REFUSED ? failure : Failure.NOT_SENT);
             follow(decision, preparation.endpoint(), failure, status);

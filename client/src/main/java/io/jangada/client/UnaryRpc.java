@@ -102,8 +102,7 @@ import io.jangada.api.v3lockpb.LockResponse;
  * A unary method of the etcd API, and whether it may be retried after it was sent.
  *
  * <p>Compaction is not idempotent, because a second one fails. Neither is a change of users or
- * roles, because a delayed copy could undo a later change. Nor is a transaction, even a read-only
- * one, because the method does not tell the two kinds apart.
+ * roles, because a delayed copy could undo a later change.
  */
 record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable) {
 
@@ -134,6 +133,8 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable) {
                                             TxnResponse.getDefaultInstance(), TXN_RECURSION_LIMIT))
                             .build(),
                     Retryable.IN_SESSION);
+    static final UnaryRpc<TxnRequest, TxnResponse> READ_ONLY_TXN =
+            new UnaryRpc<>(TXN.method(), Retryable.ALWAYS);
     static final UnaryRpc<CompactionRequest, CompactionResponse> COMPACT =
             new UnaryRpc<>(KVGrpc.getCompactMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<StatusRequest, StatusResponse> STATUS =

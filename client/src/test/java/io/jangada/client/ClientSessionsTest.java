@@ -87,6 +87,47 @@ final class ClientSessionsTest {
     }
 
     @Test
+    void transactionThatOnlyReadsNeedsNoSession() throws Exception {
+        Operation.Txn read =
+                Operation.Txn.when().then(Operation.Get.of(Range.key("k")).asSerializable());
+        cluster.txnReplies.add(LEADER_CHANGED);
+        try (Client client = client()) {
+            client.txn(read);
+            assertThat(cluster.opens).as("an opening needs a quorum").hasValue(0);
+            client.txn(read.otherwise(PUT));
+            client.txn(read.then(Operation.Txn.when().then(PUT)));
+        }
+        assertThat(cluster.txns).containsExactly("plain", "plain", "1 1 1", "1 2 2");
+    }
+
+    @Test
+    void overloadDoesNotTurnSessionsOff() throws Exception {
+        cluster.checkReplies.add(error(BUSY));
+        cluster.openReplies.add(error(BUSY));
+        try (Client client = client()) {
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> client.put(PUT))
+                        .isInstanceOf(CallException.Failed.class)
+                        .hasMessage(BUSY.getDescription());
+            }
+            client.put(PUT);
+        }
+        assertThat(cluster.puts).containsExactly("2 1 1");
+    }
+
+    @Test
+    void retryOutlastsOverloadedCheck() throws Exception {
+        cluster.putReplies.add(observer -> {
+            cluster.checkReplies.add(error(BUSY));
+            LEADER_CHANGED.accept(observer);
+        });
+        try (Client client = builder(cluster.startMember(), cluster.startMember()).build()) {
+            client.put(PUT);
+        }
+        assertThat(cluster.puts).hasSizeGreaterThan(1).containsOnly(cluster.puts.getFirst());
+    }
+
+    @Test
     void concurrentWritesShareOneCheckAndOneOpening() throws Exception {
         try (Client client = client()) {
             List<CompletableFuture<Result.Put>> puts = new ArrayList<>();

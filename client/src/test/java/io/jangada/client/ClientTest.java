@@ -243,7 +243,8 @@ final class ClientTest {
         try (FakeServer server = FakeServer.start(SUCCESS);
                 Client client = client(server.endpoint())) {
             server.emptyResults = 1;
-            assertThatThrownBy(() -> client.txn(Operation.Txn.when()))
+            assertThatThrownBy(
+                            () -> client.txn(Operation.Txn.when().then(Operation.Put.of("k", "v"))))
                     .isInstanceOf(CallException.OutcomeUnknown.class)
                     .hasMessageContaining("an empty result");
         }

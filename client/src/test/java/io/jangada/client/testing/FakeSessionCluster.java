@@ -12,6 +12,8 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.jangadapb.SessionCheckRequest;
 import io.jangada.api.jangadapb.SessionCheckResponse;
@@ -42,12 +44,16 @@ public final class FakeSessionCluster implements AutoCloseable {
     /** Replies in place of a successful response. */
     public final Queue<Consumer<StreamObserver<?>>> putReplies = new ConcurrentLinkedQueue<>();
 
+    public final Queue<Consumer<StreamObserver<?>>> txnReplies = new ConcurrentLinkedQueue<>();
     public final Queue<Consumer<StreamObserver<?>>> checkReplies = new ConcurrentLinkedQueue<>();
     public final Queue<Consumer<StreamObserver<?>>> openReplies = new ConcurrentLinkedQueue<>();
     public final Queue<Consumer<StreamObserver<?>>> closeReplies = new ConcurrentLinkedQueue<>();
 
     /** Each put as "session sequence firstIncomplete", or "plain". Sessions count from 1. */
     public final List<String> puts = new CopyOnWriteArrayList<>();
+
+    /** Each transaction, in the form of {@link #puts}. */
+    public final List<String> txns = new CopyOnWriteArrayList<>();
 
     public final List<Integer> closed = new CopyOnWriteArrayList<>();
     public final AtomicInteger checks = new AtomicInteger();
@@ -138,6 +144,12 @@ public final class FakeSessionCluster implements AutoCloseable {
             puts.add(sessionHeaders());
             reply(putReplies, observer, PutResponse.getDefaultInstance());
             putReceived.release();
+        }
+
+        @Override
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
+            txns.add(sessionHeaders());
+            reply(txnReplies, observer, TxnResponse.getDefaultInstance());
         }
     }
 
