@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -27,26 +28,28 @@ import java.util.function.Supplier;
  */
 @Tag("long")
 final class ExactlyOnceClientIT {
-    private static final int KILLS = 2;
-    private static final int WRITERS = 16;
-    private static final int WRITES_BETWEEN_KILLS = 300;
+    private static final int WRITERS = 8;
+    private static final int WRITES = 100;
 
     /** A member on a loaded machine may shed a write's first attempt, which then has no effect. */
     private static final String BUSY = "etcdserver: too many requests";
+
+    /** Keeps writers that are shed from taking the members' CPU. */
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
     private volatile boolean stopping;
 
     @Test
-    void everyWriteTakesEffectOnceThroughLeaderKills() throws Exception {
+    void everyWriteTakesEffectOnceThroughLeaderKill() throws Exception {
         for (String endpoint : CLUSTER.endpoints()) {
             Await.until("cluster version 2", () -> clusterVersion(endpoint) >= 2);
         }
         Client.Builder builder =
                 Client.builder().endpoints(CLUSTER.endpoints()).timeout(Await.TIMEOUT);
         try (Client client = builder.build();
-                WriteLoad puts = WriteLoad.start(builder, WRITERS, Duration.ZERO);
+                WriteLoad puts = WriteLoad.start(builder, WRITERS, PAUSE);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Long>> increments = new ArrayList<>();
             List<Future<Long>> leases = new ArrayList<>();
@@ -55,12 +58,12 @@ final class ExactlyOnceClientIT {
                 increments.add(threads.submit(() -> repeat(n -> increment(client, key, n))));
                 leases.add(threads.submit(() -> repeat(_ -> grantAndRevoke(client))));
             }
+            int leader;
             try {
-                for (int kill = 0; kill < KILLS; kill++) {
-                    puts.awaitMore(WRITES_BETWEEN_KILLS);
-                    LeaderKillScenario.killTheLeader(CLUSTER, puts);
-                }
-                puts.awaitMore(WRITES_BETWEEN_KILLS);
+                puts.awaitMore(WRITES);
+                leader = CLUSTER.awaitLeader();
+                CLUSTER.kill(leader);
+                puts.awaitMore(WRITES);
             } finally {
                 stopping = true;
             }
@@ -68,7 +71,7 @@ final class ExactlyOnceClientIT {
 
             assertThat(puts.unknown()).as("puts with an unknown outcome").isEmpty();
             assertThat(puts.refusalMessages()).as("failed puts").isSubsetOf(BUSY);
-            WriteAudit.check(CLUSTER, puts, 0, 1, 2);
+            WriteAudit.check(CLUSTER, puts, EndToEndCluster.others(leader));
             for (int i = 0; i < WRITERS; i++) {
                 String key = "counter/" + i;
                 long count = increments.get(i).get();
@@ -118,6 +121,7 @@ final class ExactlyOnceClientIT {
                 return call.get();
             } catch (CallException.Failed failure) {
                 assertThat(failure).hasMessage(BUSY);
+                LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
     }

@@ -32,7 +32,7 @@ final class LeaderKillScenario {
         }
     }
 
-    static void killTheLeader(EndToEndCluster cluster, WriteLoad load) {
+    private static void killTheLeader(EndToEndCluster cluster, WriteLoad load) {
         int leader = cluster.awaitLeader();
         assertThat(cluster.member(leader).isAlive()).isTrue();
         Await.until("a write is in flight", load::isInFlight);
