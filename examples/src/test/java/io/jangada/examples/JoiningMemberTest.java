@@ -7,7 +7,6 @@ import io.jangada.node.Node;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
@@ -98,23 +97,26 @@ class JoiningMemberTest {
         }
     }
 
+    /** Programs for 0.4.0, which run at cluster version 1, may supply the address afterwards. */
     @Test
-    void refusesToAddMemberWithoutAddress() throws IOException, Malformed {
+    void joinsMemberWhoseAddressComesLater() throws IOException {
         ServerId one = new ServerId(1);
         Addresses all = addresses();
         Addresses own = Addresses.NONE.with(one, Objects.requireNonNull(all.urls().get(one)));
-        Members alone = Members.of(one).withAddresses(own.encode());
         try (Node<Long> node =
-                JoiningMember.start(directory, one, alone, own, new ReplicatedLog())) {
-            Addresses noScheme = own.with(FOUR, List.of("127.0.0.1:7000"));
-            ChangeOutcome refused = new ChangeOutcome.Refused(Refusal.BAD_CONFIGURATION);
-
-            assertThat(JoiningMember.change(node, now -> now.withJoining(FOUR))).isEqualTo(refused);
-            assertThat(JoiningMember.change(node, now -> noScheme.storeIn(now.withJoining(FOUR))))
-                    .isEqualTo(refused);
-            assertThat(JoiningMember.change(node, now -> all.storeIn(now.withJoining(FOUR))))
+                JoiningMember.start(directory, one, Members.of(one), own, new ReplicatedLog())) {
+            assertThat(JoiningMember.change(node, now -> now.withLearner(FOUR)))
                     .isEqualTo(new ChangeOutcome.Changed());
-            assertThat(Addresses.of(node.members())).isEqualTo(all);
+        }
+
+        try (Node<Long> node =
+                        JoiningMember.start(
+                                directory, one, Members.of(one), all, new ReplicatedLog());
+                Node<Long> _ =
+                        JoiningMember.start(
+                                directory, FOUR, Members.NONE, all, new ReplicatedLog())) {
+            assertThat(JoiningMember.change(node, now -> now.promote(FOUR)))
+                    .isEqualTo(new ChangeOutcome.Changed());
         }
     }
 

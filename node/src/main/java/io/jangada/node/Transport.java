@@ -56,7 +56,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns whether this transport would know where to reach {@code member} once {@code next} is
-     * in effect. A leader refuses to add a member without an address, which could never join.
+     * in effect. From cluster version 2 on, a leader refuses to add a member without an address.
      */
     default boolean hasAddress(ServerId member, Members next) {
         return true;

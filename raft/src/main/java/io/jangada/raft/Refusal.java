@@ -27,8 +27,8 @@ public enum Refusal {
     CONFIGURATION_CHANGED,
     /**
      * The requested configuration is joint, has no voters, or has more than 64 servers or 64 KiB of
-     * addresses. A member also gives this reason if it would add an id that was removed, or one for
-     * which its transport has no address.
+     * addresses. A member also gives this reason if it would add an id that was removed, or from
+     * cluster version 2 on one for which its transport has no address.
      */
     BAD_CONFIGURATION,
     /** A new voter must first be added as a learner and catch up (Raft thesis §4.2.1). */

@@ -139,7 +139,7 @@ final class PeerDirectory {
             warnings.warn(
                     "member "
                             + member
-                            + " cannot be added, because the new configuration has no URL of the"
+                            + " cannot join, because the new configuration has no URL of the"
                             + " form http://host:port for it; see Addresses.storeIn");
         }
         return known;

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.driver;
 
 import io.jangada.node.Clock;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Observer;
@@ -360,8 +361,10 @@ public final class Driver<R> implements Part {
     private void stepChange(Input input) {
         if (input instanceof Input.ChangeMembers(var ticket, var expected, var next)
                 && expected.equals(raft.members())) {
+            // Programs for version 1 may add a member first, and supply its address afterwards.
             Refusal why =
                     membership.addsMemberWithoutAddress(expected, next)
+                                    && applier.state().clusterVersion() > ClusterVersion.INITIAL
                             ? Refusal.BAD_CONFIGURATION
                             : removedMembers.check(expected, next, isCaughtUpLeader());
             if (why != null) {
