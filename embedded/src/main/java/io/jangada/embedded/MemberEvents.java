@@ -30,6 +30,7 @@ final class MemberEvents implements NodeListener, Stop {
     private final ServerId self;
     private final Executor executor;
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstRole = new CompletableFuture<>();
 
     // Guarded by this.
     private final List<EventQueue> queues = new ArrayList<>();
@@ -63,6 +64,12 @@ final class MemberEvents implements NodeListener, Stop {
         if (stopReason == null && !event.equals(latest.get(Kind.ROLE))) {
             publish(event);
         }
+        firstRole.complete(null);
+    }
+
+    /** Waits for the node's first report: its membership and then its role, or its failure. */
+    void awaitInitialState() {
+        firstRole.join();
     }
 
     @Override
@@ -107,9 +114,15 @@ final class MemberEvents implements NodeListener, Stop {
 
     /** The node's advice is written for operators of the server. */
     private static String withLibraryAdvice(String reason) {
-        return reason.contains("jangada member readmit")
-                ? reason + " (with RaftNode: readmitMember, or removeMember and addMember)"
-                : reason;
+        return reason.replaceAll(
+                        "run \"jangada member readmit \\p{XDigit}+\" against the healthy members",
+                        "call readmitMember on a healthy member")
+                .replaceAll(
+                        "\\(member remove \\p{XDigit}+\\) and add it again with an empty one",
+                        "(removeMember) and add it with a new id and an empty directory")
+                .replace(
+                        "start the one with the newest data with --force-new-cluster",
+                        "call OfflineTools.forceNewCluster on the one with the newest data");
     }
 
     @Override

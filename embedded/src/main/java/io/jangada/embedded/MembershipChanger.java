@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Carries out membership changes. Each attempt reads the configuration and proposes the next one,
@@ -133,15 +132,15 @@ final class MembershipChanger {
             loop.beginWrite();
             // A forwarded change that a new leader never saw would use up the whole timeout.
             ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
-            return node.changeMembers(current, next)
-                    .copy()
-                    .completeOnTimeout(lost, 2 * electionTimeoutNanos, TimeUnit.NANOSECONDS)
-                    .thenApply(outcome -> {
-                        if (outcome instanceof ChangeOutcome.Changed && removesSelf()) {
-                            return new Membership(next);
-                        }
-                        throw continueAfter(outcome, next);
-                    });
+            CompletableFuture<ChangeOutcome> answer = node.changeMembers(current, next).copy();
+            RequestTimer.scheduleUnlessDone(
+                    answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
+            return answer.thenApply(outcome -> {
+                if (outcome instanceof ChangeOutcome.Changed && removesSelf()) {
+                    return new Membership(next);
+                }
+                throw continueAfter(outcome, next);
+            });
         }
 
         /** Ids are never reused, so a removal is final and a wrong id must not pass as removed. */

@@ -116,6 +116,7 @@ public final class RaftNode<R> implements AutoCloseable {
                         node, gate, requestTimeout, cluster, storage.identity().clusterId());
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
+        events.awaitInitialState();
     }
 
     /**

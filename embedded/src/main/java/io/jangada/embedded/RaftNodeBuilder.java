@@ -226,7 +226,8 @@ public final class RaftNodeBuilder<R> {
     /**
      * Sets the executor that completes futures and calls listeners. It may block or reject tasks,
      * but must not discard them; rejected tasks run on the member's own callback threads, which are
-     * also the default. The member does not shut it down.
+     * also the default. The member does not shut it down. A callback that waits for a request needs
+     * another of its threads to be free.
      */
     public RaftNodeBuilder<R> executor(Executor executor) {
         this.executor = Arguments.requireNonNull("executor", executor);
@@ -316,7 +317,8 @@ public final class RaftNodeBuilder<R> {
 
     /**
      * Sets a member's priority as leader; the default is 0. A leader hands over to an up-to-date
-     * voter with a higher priority. Use the same priorities on all members.
+     * voter with a higher priority, after 10 s at the earliest. Use the same priorities on all
+     * members.
      */
     public RaftNodeBuilder<R> leaderPriority(long id, int priority) {
         priorities.put(Arguments.requireId("leaderPriority id", id), priority);
@@ -374,7 +376,7 @@ public final class RaftNodeBuilder<R> {
         }
     }
 
-    private MemberSettings settings() throws IOException {
+    MemberSettings settings() throws IOException {
         String name = required("cluster", cluster);
         Path path = required("directory", directory);
         ServerId id = required("self", self);

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  * Repeats the attempts of one request until it succeeds, fails for good or reaches its deadline. It
  * remembers whether any attempt may have taken effect, so that a later refusal cannot hide that.
  *
- * <p>Attempts run one after the other, on the member's threads or the JDK's timer thread, and must
- * not block. Thread-safe.
+ * <p>Attempts run one after the other, on the member's threads or the {@link RequestTimer}, and
+ * must not block. Thread-safe.
  */
 final class RetryLoop<T extends @Nullable Object> {
     private static final long PAUSE_MIN_MILLIS = 5;
@@ -56,16 +56,7 @@ final class RetryLoop<T extends @Nullable Object> {
             Supplier<@Nullable RaftException> stopped,
             Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
         RetryLoop<T> loop = new RetryLoop<>(timeout, stopped, attempt);
-        CompletableFuture<Boolean> expired =
-                new CompletableFuture<Boolean>()
-                        .completeOnTimeout(true, timeout.toNanos(), TimeUnit.NANOSECONDS);
-        var unused =
-                expired.thenAccept(timedOut -> {
-                    if (timedOut) {
-                        loop.fail(null);
-                    }
-                });
-        var unusedToo = loop.result.whenComplete((value, failure) -> expired.complete(false));
+        RequestTimer.scheduleUnlessDone(loop.result, timeout.toNanos(), () -> loop.fail(null));
         loop.next();
         return loop.result;
     }
@@ -107,8 +98,7 @@ final class RetryLoop<T extends @Nullable Object> {
         } else if (RequestGate.unwrap(thrown) instanceof RaftException failure) {
             long pause = recordFailure(failure);
             if (isTransient(failure.reason())) {
-                CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(this::next);
+                RequestTimer.schedule(TimeUnit.MILLISECONDS.toNanos(pause), this::next);
             } else {
                 fail(failure);
             }

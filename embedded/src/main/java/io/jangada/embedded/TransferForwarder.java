@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.TransferRequest;
 import io.jangada.node.Node;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Bytes;
@@ -10,7 +11,6 @@ import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,9 +21,6 @@ import java.util.function.Consumer;
  * a delayed or repeated one cannot depose the next leader. Thread-safe.
  */
 final class TransferForwarder {
-    private static final byte TRANSFER = 1;
-    private static final int REQUEST_BYTES = 1 + 2 * Long.BYTES;
-
     /** The response if the target did not take over. Any other makes the requester look again. */
     private static final Bytes FAILED = Bytes.owned(new byte[] {1});
 
@@ -69,7 +66,7 @@ final class TransferForwarder {
         loop.beginWrite();
         CompletableFuture<Boolean> failed = new CompletableFuture<>();
         Consumer<@Nullable Bytes> onResponse = response -> failed.complete(FAILED.equals(response));
-        Bytes request = request(status.currentTerm(), to);
+        Bytes request = new TransferRequest(status.currentTerm(), to).encode();
         if (leader.equals(status.self())) {
             answer(node, request, onResponse);
         } else {
@@ -100,26 +97,19 @@ final class TransferForwarder {
         }
     }
 
-    static Bytes request(long term, @Nullable ServerId to) {
-        ByteBuffer request = ByteBuffer.allocate(REQUEST_BYTES).put(TRANSFER).putLong(term);
-        return Bytes.owned(request.putLong(to == null ? 0 : to.value()).array());
-    }
-
     /** Handles another member's request; see {@link io.jangada.transport.Answerer}. */
     void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
         answer(node, request, callback);
     }
 
     static void answer(Node<?> node, Bytes request, Consumer<@Nullable Bytes> callback) {
-        if (request.size() != REQUEST_BYTES
-                || request.at(0) != TRANSFER
-                || request.buffer().getLong(1) != node.status().currentTerm()) {
+        TransferRequest transfer = TransferRequest.decode(request);
+        if (transfer == null || transfer.term() != node.status().currentTerm()) {
             callback.accept(null);
             return;
         }
-        long to = request.buffer().getLong(1 + Long.BYTES);
         var unused =
-                node.transferLeadership(to == 0 ? null : new ServerId(to))
+                node.transferLeadership(transfer.to())
                         .thenApply(outcome ->
                                 outcome instanceof TransferOutcome.Failed ? FAILED : ENDED)
                         .thenAccept(callback);

@@ -3,7 +3,19 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.node.ChangeOutcome;
+import io.jangada.node.Config;
 import io.jangada.node.FollowerStatus;
+import io.jangada.node.Frame;
+import io.jangada.node.LocalNetwork;
+import io.jangada.node.Node;
+import io.jangada.node.Transport;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.Refusal;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,6 +24,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Membership changes and leadership transfers over real connections. */
@@ -73,6 +87,14 @@ class MembershipTest extends ClusterTestBase {
     void learnerMovesCatchesUpFromSnapshotAndIsPromoted() throws IOException {
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).retainedEntries(0));
         cluster.add(1, 42);
+        TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
+        Members alone = first.node().members();
+        Members noUrl = alone.withLearner(new ServerId(2));
+        Addresses noScheme = Addresses.NONE.with(new ServerId(2), List.of(cluster.address(2)));
+        for (Members unreachable : List.of(noUrl, noScheme.storeIn(noUrl))) {
+            assertThat(first.node().changeMembers(alone, unreachable).join())
+                    .isEqualTo(new ChangeOutcome.Refused(Refusal.BAD_CONFIGURATION));
+        }
         assertThat(first.addLearner(2, cluster.address(9)).join().learners()).containsExactly(2L);
         assertThat(first.changeAddress(2, cluster.address(2)).join().addresses())
                 .containsEntry(2L, cluster.address(2));
@@ -150,5 +172,62 @@ class MembershipTest extends ClusterTestBase {
         assertThat(pending).allMatch(outcome -> outcome.join() instanceof RaftOutcome.Applied);
         // Without a handover the other member would fail its pre-vote, and stay in the term.
         TestCluster.await("the next term", () -> other.status().term() > term);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // Adding a learner does not use the gRPC transport.
+    void changeThatNeverReachesTheLeaderIsSentAgain() throws IOException {
+        ServerId leader = new ServerId(1);
+        ServerId learner = new ServerId(2);
+        Members members = Members.of(leader).withLearner(learner);
+        LocalNetwork network = new LocalNetwork();
+        LosesFirstChange lossy = new LosesFirstChange(network.transport(learner));
+        // The node itself gives a change up only after the test's deadline.
+        Config config =
+                Config.of(learner, members, Settings.of(100, 1000))
+                        .withRequestTimeout(Duration.ofHours(1).toNanos());
+        MemberEvents events = new MemberEvents(learner, ForkJoinPool.commonPool());
+        try (Node<Long> _ =
+                        Node.open(cluster.directory(1), leader, members, new Counter(), network);
+                Node<Long> node =
+                        Node.open(
+                                cluster.directory(2), config, new Counter(), _ -> lossy, events)) {
+            node.addListener(events);
+            RequestGate gate = new RequestGate(Runnable::run, () -> null);
+            MembershipChanger changer =
+                    new MembershipChanger(
+                            node, null, events, gate, Duration.ofMillis(50).toNanos());
+            MembershipChange add = new MembershipChange.Add(new ServerId(3), "http://c:1", false);
+
+            assertThat(changer.execute(add, TestCluster.PATIENCE).join().learners())
+                    .containsExactly(2L, 3L);
+            assertThat(lossy.changes).hasValueGreaterThan(1);
+        }
+    }
+
+    private static final class LosesFirstChange implements Transport {
+        final AtomicInteger changes = new AtomicInteger();
+        private final Transport transport;
+
+        LosesFirstChange(Transport transport) {
+            this.transport = transport;
+        }
+
+        @Override
+        public void start(Receiver receiver) {
+            transport.start(receiver);
+        }
+
+        @Override
+        public boolean send(ServerId to, Frame frame) {
+            return (frame.message() instanceof Message.ChangeMembers
+                            && changes.incrementAndGet() == 1)
+                    || transport.send(to, frame);
+        }
+
+        @Override
+        public void close() {
+            transport.close();
+        }
     }
 }

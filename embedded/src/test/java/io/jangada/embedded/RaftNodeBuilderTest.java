@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.jangada.raft.ServerId;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.ToIntFunction;
 
 /** The settings that are refused before anything is opened. */
 class RaftNodeBuilderTest {
@@ -135,5 +139,20 @@ class RaftNodeBuilderTest {
                 .withMessageStartingWith("tls: ")
                 .withMessageContaining("missing.pem");
         assertThat(root).isEmptyDirectory();
+    }
+
+    /** The node's own tests cover the handover, which begins only after 10 s. */
+    @Test
+    void leaderPrioritiesReachTheNode() throws IOException {
+        RaftNodeBuilder<Long> builder =
+                RaftNode.builder(new Counter())
+                        .cluster("test")
+                        .directory(Path.of("unused"))
+                        .self(1);
+        ToIntFunction<ServerId> priority =
+                builder.leaderPriority(2, 5).settings().config().priority();
+
+        assertThat(priority.applyAsInt(new ServerId(2))).isEqualTo(5);
+        assertThat(priority.applyAsInt(new ServerId(1))).isZero();
     }
 }

@@ -7,10 +7,12 @@ import io.jangada.embedded.internal.CallbackExecutor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RequestGateTest {
@@ -44,5 +46,24 @@ class RequestGateTest {
 
         assertThat(CompletableFuture.supplyAsync(Thread::currentThread, executor).join())
                 .isNotEqualTo(Thread.currentThread());
+    }
+
+    @Test
+    void anyNumberOfCallbacksMayWaitForFurtherRequests() {
+        CallbackExecutor executor = new CallbackExecutor("callback", null);
+        RequestGate gate = new RequestGate(executor, () -> null);
+        CompletableFuture<Integer> batch = new CompletableFuture<>();
+        CompletableFuture<Integer> later = new CompletableFuture<>();
+        CompletableFuture<Integer> nested = gate.submit(() -> later);
+        CompletableFuture<?>[] callbacks =
+                Stream.generate(() -> gate.submit(() -> batch).thenApply(_ -> nested.join()))
+                        .limit(1000)
+                        .toArray(CompletableFuture[]::new);
+
+        batch.complete(1);
+        later.complete(2);
+
+        assertThat(CompletableFuture.allOf(callbacks)).succeedsWithin(Duration.ofSeconds(15));
+        executor.shutdown();
     }
 }

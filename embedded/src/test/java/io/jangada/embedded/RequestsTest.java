@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.TransferRequest;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.session.RequestId;
@@ -65,6 +66,7 @@ class RequestsTest extends ClusterTestBase {
     @Test
     void snapshotsFollowTheSettingsAndLeadingFollowsTheReplay() throws IOException {
         RaftNode<Long> node = cluster.start(cluster.founder(1, 1).snapshotAfterEntries(4));
+        assertThat(node.membership().voters()).containsExactly(1L);
         for (int command = 0; command < 5; command++) {
             cluster.add(1, 1);
         }
@@ -87,17 +89,35 @@ class RequestsTest extends ClusterTestBase {
     }
 
     @Test
+    void snapshotIsDueBySizeOrByTime() throws IOException {
+        RaftNode<Long> bySize = cluster.start(cluster.founder(1, 1).snapshotAfterBytes(1000));
+        cluster.add(1, 1);
+        long large = bySize.status().commitIndex() + 1;
+        assertThat(bySize.status().snapshotIndex()).isZero();
+        bySize.propose(Bytes.utf8("0".repeat(1000))).join().orElseThrow();
+        TestCluster.await("a snapshot", () -> bySize.status().snapshotIndex() >= large);
+        cluster.stop(1);
+
+        RaftNode<Long> byTime =
+                cluster.start(cluster.founder(1, 1).snapshotInterval(Duration.ofMillis(50)));
+        long first = bySize.status().snapshotIndex();
+        TestCluster.await(
+                "another snapshot",
+                () -> cluster.add(1, 1) > 0 && byTime.status().snapshotIndex() > first);
+    }
+
+    @Test
     void leaderIgnoresMalformedAndOutdatedTransferRequests() throws IOException {
         RaftNode<Long> node = cluster.start(cluster.founder(1, 1));
         node.awaitReady().join();
         TestCluster.await("leading", () -> node.status().isLeader());
         long term = node.status().term();
-        Bytes valid = TransferForwarder.request(term, new ServerId(2));
+        Bytes valid = new TransferRequest(term, new ServerId(2)).encode();
         byte[] otherKind = valid.toArray();
         otherKind[0]++;
 
         assertThat(isAnswered(node, valid)).isTrue();
-        assertThat(isAnswered(node, TransferForwarder.request(term - 1, null))).isFalse();
+        assertThat(isAnswered(node, new TransferRequest(term - 1, null).encode())).isFalse();
         assertThat(isAnswered(node, Bytes.owned(otherKind))).isFalse();
         for (int size = 0; size < valid.size(); size++) {
             assertThat(isAnswered(node, valid.slice(0, size))).isFalse();
@@ -209,7 +229,7 @@ class RequestsTest extends ClusterTestBase {
         cluster.start(cluster.founder(1, 2).requestTimeout(brief));
         cluster.start(cluster.founder(2, 2));
         RaftNode<Long> first = cluster.node(1);
-        SessionId remote = cluster.node(2).openSession().join().id();
+        SessionId remote = openPatiently(cluster.node(2)).id();
         RaftSession<Long> session = openPatiently(first);
         RequestId request = new RequestId(remote, 1, 1);
         assertThat(cluster.node(2).propose(request, Counter.add(2)).join().orElseThrow())
@@ -224,10 +244,11 @@ class RequestsTest extends ClusterTestBase {
             entered.join();
             long failed = first.node().stats().proposalsFailed();
             retried = session.propose(Counter.add(40), TestCluster.PATIENCE);
-            TestCluster.await(
-                    "timeouts", () -> first.node().stats().proposalsFailed() > failed + 1);
-            assertThat(session.propose(Counter.add(0), Duration.ofMillis(50)).join())
+            // At once: later a follower would find itself behind, and reject every attempt.
+            assertThat(session.propose(Counter.add(0), brief).join())
                     .isInstanceOf(RaftOutcome.Unknown.class);
+            TestCluster.await(
+                    "timeouts", () -> first.node().stats().proposalsFailed() > failed + 2);
         } finally {
             release.complete(null);
         }

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -55,5 +56,18 @@ class RetryLoopTest {
         assertThat(TestCluster.failureOf(request).mayHaveTakenEffect()).isFalse();
         read.complete(null);
         assertThat(sent).isFalse();
+    }
+
+    /** The JDK runs such a callback on the one timer thread of all futures. */
+    @Test
+    void callbackOfAnApplicationsTimeoutMayWaitForARequest() {
+        RaftException busy = RaftException.ofWrite(Reason.BUSY);
+        CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+        CompletableFuture<RaftException> waited =
+                timeout.thenApply(_ -> failureAfter(busy, expired));
+
+        var _ = timeout.completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
+
+        assertThat(waited).succeedsWithin(Duration.ofSeconds(15)).isSameAs(expired);
     }
 }

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.tls.Authority;
+import io.jangada.tls.Demands;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Names;
+import io.jangada.tls.Trust;
+import io.jangada.transport.PeerTls;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +81,11 @@ class SafeDefaultsTest extends ClusterTestBase {
 
         trust(next);
         issue(next, 1, "127.0.0.1");
-        cluster.start(withTls(cluster.joiner(2, 1), 2));
+        Identity own = Identity.of(root.resolve("2.pem"), root.resolve("2.key"));
+        Trust trust = Trust.of(root.resolve("ca.pem"), null, Demands.NONE);
+        PeerTls managers =
+                new PeerTls(own, own, trust, true, List.of("TLSv1.3"), List.of(), Names::covers);
+        cluster.start(cluster.joiner(2, 1).tls(managers));
         assertThat(first.addMember(2, cluster.address(2)).join().voters()).containsExactly(1L, 2L);
         assertThat(cluster.sum(2)).isEqualTo(42);
 
@@ -120,6 +129,7 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.startFounders(3);
         cluster.add(3, 1);
         RaftNode<Long> first = cluster.node(1);
+        TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
         assertFails(first.readmitMember(3), FailureReason.INVALID, "is not refused by member 1");
         cluster.stop(3);
         Path older = root.resolve("older");
@@ -142,6 +152,9 @@ class SafeDefaultsTest extends ClusterTestBase {
         Path wiped = root.resolve("wiped");
         cluster.start(cluster.joiner(3, 1).directory(wiped).listener(events));
         events.await("failed member 3 has failed: member 3 has lost its data");
+        assertThat(events.events.getLast())
+                .contains("call readmitMember", "(removeMember)", "OfflineTools.forceNewCluster")
+                .doesNotContain("member readmit", "member remove", "--");
         cluster.stop(3);
         long refuser = first.status().refusedMembers().contains(3L) ? 1 : 2;
         cluster.node(refuser).readmitMember(3).join();

@@ -9,6 +9,7 @@ import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs the application's callbacks. {@link #execute} never blocks, never throws and never runs the
@@ -21,13 +22,14 @@ public final class CallbackExecutor implements Executor {
     /** How many callbacks may block before the others wait. Threads start on demand. */
     public static final int PARALLELISM = 32;
 
-    /** The pool replaces threads that wait for a future, up to this many in all. */
-    private static final int THREADS_MAX = 256;
+    /** The pool replaces threads that wait for a future, for up to this many callbacks. */
+    private static final int POOLED_CALLBACKS_MAX = 256;
 
     private static final System.Logger LOG = System.getLogger(CallbackExecutor.class.getName());
 
     private final ForkJoinPool pool;
     private final @Nullable Executor application;
+    private final AtomicInteger running = new AtomicInteger();
     private final AtomicBoolean rejectionLogged = new AtomicBoolean();
 
     /**
@@ -48,8 +50,8 @@ public final class CallbackExecutor implements Executor {
                         null,
                         /* asyncMode= */ true,
                         0,
-                        THREADS_MAX,
-                        1,
+                        POOLED_CALLBACKS_MAX + PARALLELISM,
+                        PARALLELISM,
                         saturated -> true,
                         30,
                         TimeUnit.SECONDS);
@@ -59,10 +61,23 @@ public final class CallbackExecutor implements Executor {
     public void execute(Runnable task) {
         Runnable submission = application == null ? task : () -> submit(application, task);
         try {
-            pool.execute(submission);
+            pool.execute(() -> runOrHandOff(submission));
         } catch (RejectedExecutionException shutDown) {
             // A timer or a connection has ended a request after the member was closed.
             Thread.startVirtualThread(submission);
+        }
+    }
+
+    /** Keeps threads free for the completions that all the others may be waiting for. */
+    private void runOrHandOff(Runnable task) {
+        try {
+            if (running.incrementAndGet() <= POOLED_CALLBACKS_MAX) {
+                task.run();
+            } else {
+                Thread.startVirtualThread(task);
+            }
+        } finally {
+            running.decrementAndGet();
         }
     }
 

@@ -88,7 +88,7 @@ public record ClusterRecord(
         return Identity.expected(clusterId, self, Chance.system().bits(), name);
     }
 
-    String encode() {
+    public String encode() {
         List<String> lines = new ArrayList<>();
         lines.add(HEADER);
         lines.add(name);
@@ -104,7 +104,7 @@ public record ClusterRecord(
     }
 
     /** Throws {@link IllegalArgumentException}, whose message continues "the file …". */
-    static ClusterRecord decode(String text) {
+    public static ClusterRecord decode(String text) {
         List<String> lines = text.lines().toList();
         String header = lines.isEmpty() ? "" : lines.getFirst();
         if (header.startsWith("jangada cluster ")) {
@@ -133,7 +133,8 @@ public record ClusterRecord(
                 addresses);
     }
 
-    private static String checksum(List<String> lines) {
+    /** Returns the line that ends a record with these lines. */
+    public static String checksum(List<String> lines) {
         CRC32C crc = new CRC32C();
         crc.update(String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
         return "crc32c " + Long.toHexString(crc.getValue());

@@ -3,10 +3,14 @@ package io.jangada.embedded.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.ClusterRecord;
+import io.jangada.embedded.internal.TransferRequest;
 import io.jangada.fuzz.Fuzz;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,10 +24,12 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 
 final class BackupFormatTest {
@@ -151,6 +157,36 @@ final class BackupFormatTest {
             if (!Arrays.equals(mutated, file)) {
                 assertThatThrownBy(() -> read(mutated)).isInstanceOf(InvalidBackupException.class);
             }
+            decodeMutatedTransferRequest(fuzz);
+            decodeMutatedClusterRecord(fuzz);
         }
+    }
+
+    private static void decodeMutatedTransferRequest(Fuzz fuzz) {
+        byte[] valid = new TransferRequest(7, new ServerId(2)).encode().toArray();
+        Bytes mutated = Bytes.owned(fuzz.mutate(valid, 0));
+        TransferRequest request = TransferRequest.decode(mutated);
+        if (request != null) {
+            assertThat(request.encode()).isEqualTo(mutated);
+        }
+    }
+
+    /** The checksum is made to fit, so that the mutation reaches the parser. */
+    private static void decodeMutatedClusterRecord(Fuzz fuzz) {
+        ServerId self = new ServerId(1);
+        Addresses founders = Addresses.NONE.with(self, List.of("https://a:7000"));
+        String valid = ClusterRecord.founding("bank", self, founders).encode();
+        byte[] body = Bytes.utf8(valid.substring(0, valid.indexOf("crc32c"))).toArray();
+        List<String> lines =
+                new String(fuzz.mutate(body, 0), StandardCharsets.UTF_8).lines().toList();
+        ClusterRecord record;
+        try {
+            record =
+                    ClusterRecord.decode(
+                            String.join("\n", lines) + "\n" + ClusterRecord.checksum(lines));
+        } catch (IllegalArgumentException | IllegalStateException refused) {
+            return; // DataDirectory reports both with the file's name.
+        }
+        assertThat(ClusterRecord.decode(record.encode())).isEqualTo(record);
     }
 }
