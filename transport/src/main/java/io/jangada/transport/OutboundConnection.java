@@ -18,6 +18,7 @@ import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -342,11 +343,18 @@ final class OutboundConnection {
                 || (cause != null && cause.getCause() instanceof OutOfMemoryError);
     }
 
+    /** gRPC describes every failure of a socket or a TLS handshake as "io exception". */
+    private static String describe(Status status) {
+        return status.getCause() instanceof IOException cause && cause.getMessage() != null
+                ? cause.getMessage()
+                : String.valueOf(status.getDescription());
+    }
+
     private void logFailure(Attempt current, Status status) {
         String reason =
                 HostResolver.isUnknownHost(status)
                         ? HostResolver.describeUnknownHost(current.address)
-                        : RateLimitedLog.sanitize(String.valueOf(status.getDescription()));
+                        : RateLimitedLog.sanitize(describe(status));
         String where = peer + " at " + current + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {
             // gRPC has swallowed the error. Logging it as the cause makes a server stop.

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 
 /** Tests connections that break, go silent or cannot be established. */
 class ConnectionFailureTest {
@@ -96,6 +99,23 @@ class ConnectionFailureTest {
             assertThat(a.nextLost()).isEqualTo(TestTransport.id(2));
             TestTransport.await(() -> a.traffic().activeOut() == 0);
             assertThat(a.send(2, TestTransport.heartbeat(1))).isFalse();
+        }
+    }
+
+    @Test
+    void logsWhyItCannotConnect() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(OutboundConnection.class.getName());
+        log.setFilter(record -> lines.add(record.getMessage()));
+        try (TestTransport _ =
+                new TestTransport(TestTransport.settings(1, portA, 2, portB)).start()) {
+            TestTransport.await(() ->
+                    lines.stream()
+                            .anyMatch(line ->
+                                    line.contains(":" + portB + ",")
+                                            && line.contains("Connection refused")));
+        } finally {
+            log.setFilter(null);
         }
     }
 
