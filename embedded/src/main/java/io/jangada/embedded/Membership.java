@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The members of a cluster at one moment. It is immutable, and empty on a joining member that has
- * not heard from the leader yet.
+ * The members of a cluster at one moment. It is immutable, and may be empty on a member that has
+ * had no leader since its start.
  */
 public final class Membership {
     private final SortedSet<Long> voters = new TreeSet<>();

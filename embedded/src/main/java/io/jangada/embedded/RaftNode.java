@@ -227,7 +227,9 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Reads linearizably: {@code query} sees every command that any member had acknowledged before
-     * this call. A read writes nothing to the log, and can always be retried.
+     * this call. A read writes nothing to the log, and can always be retried. A member that is
+     * catching up may refuse it with {@link FailureReason#BEHIND}; {@link #awaitReady} waits for
+     * that to end.
      *
      * <p>The apply thread runs the query between two commands, so the state machine needs no locks.
      * The query must be short, must neither change the state nor wait for this member, and must not
