@@ -1,0 +1,30 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Compiles the tutorial's project with the parent's Error Prone, which would clutter that project's own pom. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.jangada</groupId>
+    <artifactId>jangada</artifactId>
+    <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>ledger-lint</artifactId>
+
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>21</maven.compiler.testRelease>
+    <jdk.range>[21,)</jdk.range>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <sourceDirectory>../../examples/ledger/src/main/java</sourceDirectory>
+    <testSourceDirectory>../../examples/ledger/src/test/java</testSourceDirectory>
+  </build>
+</project>
