@@ -16,6 +16,8 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -88,10 +90,12 @@ final class ClientConnections {
     void drain(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         draining = true;
-        for (Channel acceptor : open.stream().map(Channel::parent).distinct().toList()) {
+        // A copy, because the group shrinks while its connections close.
+        List<Channel> channels = new ArrayList<>(open);
+        for (Channel acceptor : channels.stream().map(Channel::parent).distinct().toList()) {
             ChannelFuture _ = acceptor.close().awaitUninterruptibly();
         }
-        for (Future<Void> drained : open.stream().map(ClientConnections::drain).toList()) {
+        for (Future<Void> drained : channels.stream().map(ClientConnections::drain).toList()) {
             boolean _ =
                     drained.awaitUninterruptibly(
                             deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
