@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -94,7 +95,14 @@ public final class FileDisk implements Disk {
             throw new NoSuchFileException(directory.toString());
         }
         create(parent);
-        Files.createDirectory(directory, ownerOnly(parent, "rwx------"));
+        try {
+            Files.createDirectory(directory, ownerOnly(parent, "rwx------"));
+        } catch (FileAlreadyExistsException exists) {
+            // Another member that is starting may have created a shared parent.
+            if (!Files.isDirectory(directory)) {
+                throw exists;
+            }
+        }
         syncDirectory(directory);
         syncDirectory(parent);
     }
