@@ -241,6 +241,9 @@ final class ClientSessions {
             return true;
         }
         String text = reply.status().getDescription();
+        if (text != null && text.startsWith(HTTP_ERROR_PREFIX)) {
+            return true;
+        }
         if (!reply.sent()
                 || FailureClassifier.isBusy(text)
                 || (connections.credentials() != null && TokenCredentials.isStale(text))) {
@@ -248,8 +251,7 @@ final class ClientSessions {
         }
         Failure failure = FailureClassifier.classify(reply.status(), true, checks.size());
         return failure == Failure.REFUSED
-                || (failure == Failure.BROKEN && reply.status().getCause() == null)
-                || (text != null && text.startsWith(HTTP_ERROR_PREFIX));
+                || (failure == Failure.BROKEN && reply.status().getCause() == null);
     }
 
     /** Closes the sessions, and waits at most {@link #CLOSE_TIMEOUT} for the servers. */
@@ -309,7 +311,10 @@ final class ClientSessions {
                     @Override
                     public void onError(Throwable error) {
                         reply.complete(
-                                new Reply<>(null, Status.fromThrowable(error), sent.wasSent()));
+                                new Reply<>(
+                                        null,
+                                        Status.fromThrowable(error),
+                                        sent.wasSent() || sent.wasAnswered()));
                     }
 
                     @Override

@@ -12,8 +12,18 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
     /** Written by the connection's event loop, read after the call has ended. */
     private volatile boolean sent;
 
+    private volatile boolean answered;
+
     boolean wasSent() {
         return sent;
+    }
+
+    /**
+     * Returns whether the call's status came from the server. A server can reject a call for its
+     * headers, before the request is sent.
+     */
+    boolean wasAnswered() {
+        return answered;
     }
 
     @Override
@@ -23,6 +33,11 @@ final class RequestSentTracer extends ClientStreamTracer.Factory {
             @Override
             public void outboundMessage(int sequence) {
                 sent = true;
+            }
+
+            @Override
+            public void inboundTrailers(Metadata trailers) {
+                answered = true;
             }
         };
     }
