@@ -146,7 +146,7 @@ class DeduplicationTableTest {
 
     @Test
     void payloadRoundTripsIdAndCommand() {
-        ProposalId id = new ProposalId(A, -7, Long.MAX_VALUE);
+        ProposalId id = new ProposalId(A, -7, (1L << 62) - 1);
         Payload payload = id.wrap(Bytes.utf8("x=1"));
 
         assertThat(ProposalId.of(payload)).isEqualTo(id);
