@@ -7,7 +7,7 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -126,7 +126,7 @@ final class WriteLedger {
     }
 
     private final ViolationReporter reporter;
-    private final Map<Bytes, Write> writes = new HashMap<>();
+    private final Map<Bytes, Write> writes = new LinkedHashMap<>();
     private long responseBytes;
 
     WriteLedger(ViolationReporter reporter) {

@@ -86,7 +86,7 @@ public final class SessionRetryRow implements ScoreboardRow {
         flood(SessionLoad.Flood.RESPONSES, 1_000, tally);
     }
 
-    /** The leader crashes every few seconds, and needs a snapshot when it returns. */
+    /** The leader crashes every few seconds, and restores a large table when it starts again. */
     private static void flood(SessionLoad.Flood flood, int snapshotEntries, RowTally tally) {
         Setup usual = FaultScenarioRun.setup(3, 20 * SECOND);
         Setup setup =

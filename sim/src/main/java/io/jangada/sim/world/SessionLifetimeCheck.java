@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,12 +72,12 @@ public final class SessionLifetimeCheck {
     }
 
     private final World<?> world;
-    private final Map<EntryId, Expiry> proposedExpiries = new HashMap<>();
+    private final Map<EntryId, Expiry> proposedExpiries = new LinkedHashMap<>();
     private final TreeMap<Long, Expiry> committedExpiries = new TreeMap<>();
-    private final Map<SessionId, Session> sessions = new HashMap<>();
+    private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
     private final List<Session> open = new ArrayList<>();
-    private final Map<Long, SessionId> usedAt = new HashMap<>();
-    private Map<SessionId, Long> table = Map.of();
+    private final Map<Long, SessionId> usedAt = new LinkedHashMap<>();
+    private Map<SessionId, Long> table = new LinkedHashMap<>();
     private long tableIndex;
     private long committedIndex;
 

@@ -11,7 +11,6 @@ import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +31,8 @@ final class SessionTableCheck {
 
     private final World<?> world;
     private final SessionLifetimeCheck lifetimes;
-    private final Map<Request, Long> executedAt = new HashMap<>();
-    private final Map<Long, Long> tableDigests = new HashMap<>();
+    private final Map<Request, Long> executedAt = new LinkedHashMap<>();
+    private final Map<Long, Long> tableDigests = new LinkedHashMap<>();
     private final boolean[] downloaded;
     private long highestApplied;
 
