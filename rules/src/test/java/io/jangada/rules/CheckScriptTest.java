@@ -54,7 +54,6 @@ final class CheckScriptTest {
                 "raft/src/test/java/RaftLogTest.java",
                 "class RaftLogTest {\n    @Test\n    void a() {}\n}\n");
         sandbox.write("target/formatter-2.0.0/complete", "");
-        ScriptSandbox.script(sandbox.write("dist/test/run", ""), "");
         git("init", "-q");
         git("add", ".");
         for (String tool :
@@ -130,7 +129,7 @@ final class CheckScriptTest {
         sandbox.write(test, "@Tag(\"long\")\nclass KillIT {\n    @Test\n}\n");
         assertThat(sandbox.run("check").exit()).isZero();
         Run run = sandbox.run("check", "--long");
-        assertFails(run, "== build: ok", "did not run: " + test, "FAILED: long");
+        assertFails(run, "== build: ok", "did not run: " + test, "== long: FAILED");
         assertThat(run.out()).doesNotContain("== slow");
     }
 
@@ -146,6 +145,15 @@ final class CheckScriptTest {
                 "built archive deb.",
                 "tested archive deb.",
                 "FAILED: dist");
+    }
+
+    @Test
+    void librariesPartReportsItsSuite() throws Exception {
+        ScriptSandbox.script(sandbox.write("dist/test/run", ""), "echo \"tested $*.\"; exit 1");
+        assertFails(
+                sandbox.run("check", "--only", "libraries"),
+                "tested libraries.",
+                "FAILED: libraries");
     }
 
     @Test
