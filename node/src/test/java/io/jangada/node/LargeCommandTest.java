@@ -108,6 +108,28 @@ final class LargeCommandTest {
     }
 
     @Test
+    void resendsOneFragmentAtEachTimeoutAndThenWidensTheWindow() {
+        startAt(2);
+        VirtualMember follower = cluster.follower();
+        follower.applying = false;
+        var large = add(follower, 2, LARGE_BYTES);
+        cluster.until(() -> cluster.forwards > 3);
+        cluster.run(10 * MILLISECOND);
+        assertThat(cluster.forwards).isEqualTo(3 + 1);
+
+        follower.applying = true;
+        cluster.until(() -> cluster.forwards > FRAGMENTS / 2);
+        follower.applying = false;
+        cluster.run(10 * MILLISECOND);
+        long unapplied =
+                cluster.leader().member.status().lastLogIndex()
+                        - follower.member.status().lastApplied();
+        assertThat(unapplied).isEqualTo(3);
+        follower.applying = true;
+        assertThat(resultOf(large)).isEqualTo(2);
+    }
+
+    @Test
     void resendsFromALostFragmentAndDropsDuplicates() {
         startAt(2);
         var large = add(cluster.follower(), 2, LARGE_BYTES);

@@ -21,9 +21,15 @@ final class FragmentSender {
     private static final int WINDOWS_PER_QUEUE = 4;
 
     private final int partBytes;
-    private final long windowBytes;
+    private final long windowBytesMax;
     private final long timeoutNanos;
     private final LongToIntFunction assembledBytes;
+
+    /**
+     * Falls to one fragment at a timeout and grows by what is acknowledged, as in TCP's slow start.
+     * The leader may merely be slow, and a whole window at each timeout would keep it so.
+     */
+    private long windowBytes;
 
     private long sequence;
     private int sentBytes;
@@ -39,8 +45,9 @@ final class FragmentSender {
     FragmentSender(Settings core, Journal journal, LongToIntFunction assembledBytes) {
         long payloadBytes = Math.min(core.appendBytesMax(), journal.payloadBytesMax());
         this.partBytes = (int) Math.max(1, payloadBytes - Fragment.HEADER_BYTES);
-        this.windowBytes =
+        this.windowBytesMax =
                 Math.clamp(journal.queueBytesMax() / WINDOWS_PER_QUEUE, 1, core.windowBytesMax());
+        this.windowBytes = windowBytesMax;
         this.timeoutNanos = core.electionTimeoutMin();
         this.assembledBytes = assembledBytes;
     }
@@ -53,7 +60,13 @@ final class FragmentSender {
         }
         int acknowledged = assembledBytes.applyAsInt(sequence);
         if (acknowledged == acknowledgedBytes && now - progressAtNanos >= timeoutNanos) {
+            if (sentBytes > acknowledged) {
+                windowBytes = 1;
+            }
             rewind();
+        }
+        if (acknowledged > acknowledgedBytes) {
+            windowBytes = Math.min(windowBytesMax, windowBytes + acknowledged - acknowledgedBytes);
         }
         if (acknowledged != acknowledgedBytes || sentBytes <= acknowledged) {
             progressAtNanos = now;
