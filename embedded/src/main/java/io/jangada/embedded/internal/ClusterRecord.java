@@ -120,7 +120,7 @@ public record ClusterRecord(
         }
         Addresses addresses = Addresses.NONE;
         for (String line : lines.subList(FIXED_LINES, lines.size() - 1)) {
-            List<String> words = List.of(line.split(" "));
+            List<String> words = List.of(line.split(" ", -1));
             ServerId id = new ServerId(Long.parseLong(words.getFirst()));
             addresses = addresses.with(id, words.subList(1, words.size()));
         }

@@ -8,6 +8,7 @@ import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 
 class ClusterRecordTest {
@@ -36,6 +37,15 @@ class ClusterRecordTest {
             assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(cut));
             assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(changed));
         }
+    }
+
+    @Test
+    void refusesBlankMemberLineWithAValidChecksum() {
+        List<String> lines = new ArrayList<>(RECORD.encode().lines().toList());
+        lines.set(lines.size() - 1, " ");
+        String text = String.join("\n", lines) + "\n" + ClusterRecord.checksum(lines);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(text));
     }
 
     @Test
