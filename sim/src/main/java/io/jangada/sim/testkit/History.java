@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * first defect, because a member catches what its state machine throws.
  */
 final class History {
-    /** Older snapshots are forgotten, to bound the memory for a large state. */
+    /** Older snapshots are dropped, to bound the memory for a large state. */
     private static final int SNAPSHOTS_KEPT_MAX = 8;
 
     final List<Command> commands = new ArrayList<>();
