@@ -245,10 +245,11 @@ class RequestsTest extends ClusterTestBase {
             long failed = first.node().stats().proposalsFailed();
             retried = session.propose(Counter.add(40), TestCluster.PATIENCE);
             // At once: later a follower would find itself behind, and reject every attempt.
-            assertThat(session.propose(Counter.add(0), brief).join())
+            assertThat(session.propose(Counter.add(0), brief.dividedBy(5)).join())
                     .isInstanceOf(RaftOutcome.Unknown.class);
+            // Only these two first attempts are certain to time out.
             TestCluster.await(
-                    "timeouts", () -> first.node().stats().proposalsFailed() > failed + 2);
+                    "timeouts", () -> first.node().stats().proposalsFailed() >= failed + 2);
         } finally {
             release.complete(null);
         }
