@@ -44,7 +44,7 @@ final class SessionAuthorizationTest {
     private Channel anonymous;
     private String session;
 
-    /** Adds root and ann, who has the role root too. The password of a user is its name. */
+    /** Adds the users root and ann, both with the role root. A password is the user's name. */
     @BeforeEach
     void start() throws Exception {
         member = TestMember.start(directory, "--bcrypt-cost=4");

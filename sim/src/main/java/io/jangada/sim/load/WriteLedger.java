@@ -11,8 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Checks the clients' side of I15: a write has at most one effect, even across sessions, and all
- * that its client is told agrees with that effect. Every write has a command of its own, by which
+ * Checks the clients' side of I15: a write has at most one effect, even across sessions, and every
+ * response to its client agrees with that effect. Every write has a command of its own, by which
  * the ledger recognizes it when a state machine applies it.
  */
 final class WriteLedger {
