@@ -18,6 +18,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>rocksdb</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>

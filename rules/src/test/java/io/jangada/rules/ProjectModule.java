@@ -18,6 +18,7 @@ enum ProjectModule {
     KV,
     NODE,
     DATABASE,
+    ROCKSDB,
     API,
     TLS,
     TRANSPORT,
@@ -37,12 +38,13 @@ enum ProjectModule {
             case RAFT, KV, API, TLS -> Set.of();
             case NODE -> Set.of(RAFT);
             case DATABASE -> Set.of(NODE, KV);
+            case ROCKSDB -> Set.of(KV);
             case TRANSPORT -> Set.of(NODE);
             case EMBEDDED -> Set.of(TRANSPORT, TLS);
             case MICROMETER -> Set.of(EMBEDDED);
             case EXAMPLES -> Set.of(TRANSPORT, CLIENT);
             case CLIENT -> Set.of(API, TLS);
-            case SERVER -> Set.of(DATABASE, TRANSPORT, API, TLS);
+            case SERVER -> Set.of(DATABASE, ROCKSDB, TRANSPORT, API, TLS);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);
         };

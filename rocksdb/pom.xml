@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.jangada</groupId>
+    <artifactId>jangada</artifactId>
+    <version>0.5.0</version>
+  </parent>
+  <artifactId>rocksdb</artifactId>
+  <name>Jangada RocksDB</name>
+  <description>RocksDB as the storage engine of the key-value store.</description>
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <skipTests>${skip.adapters}</skipTests>
+    <test.tier>1</test.tier>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.jangada</groupId><artifactId>kv</artifactId></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,7 @@
+/** RocksDB as the storage engine of the key-value store. */
+@SuppressWarnings("requires-automatic")
+module io.jangada.rocksdb {
+    requires transitive io.jangada.kv;
+    requires rocksdbjni;
+    requires static org.jspecify;
+}
