@@ -4,4 +4,5 @@ module io.jangada.kv {
 
     exports io.jangada.kv;
     exports io.jangada.kv.auth;
+    exports io.jangada.kv.engine;
 }

@@ -1,0 +1,30 @@
+package io.jangada.kv.engine;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads an engine. Any thread may call it. Keys are ordered by unsigned bytes. The caller must not
+ * modify an array that it receives. Every method throws {@link EngineException} if it fails.
+ */
+public interface EngineReader {
+
+    /** Returns the value of {@code key}, or null if there is none. */
+    byte @Nullable [] get(Table table, byte[] key);
+
+    /**
+     * Visits the records from {@code from} up to, but not including, {@code to} in ascending order.
+     * The scan sees the writes that completed before it began, and no others. The visitor may read
+     * and write the engine. A scan keeps engine memory and files in use, so a visitor must not
+     * wait; a long walk is a series of scans.
+     *
+     * @param to null for the end of the table
+     */
+    void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor);
+
+    /** Receives the records of a scan. */
+    @FunctionalInterface
+    interface Visitor {
+        /** Returns whether the scan continues. */
+        boolean visit(byte[] key, byte[] value);
+    }
+}

@@ -1,0 +1,152 @@
+package io.jangada.kv.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Engines on the heap that can crash, for tests and the simulator. The directory stands for the
+ * disk: it outlives {@link #close} and {@link #crash}, and may then be opened again. It uses no
+ * thread, clock or random number.
+ */
+public final class MemoryEngineDirectory implements EngineDirectory {
+
+    private final List<MemoryEngine> engines = new ArrayList<>();
+    private @Nullable MemoryEngine active;
+    private volatile boolean delayFlushes;
+    private volatile boolean cacheMisses;
+
+    /** Creates an empty directory whose flushes complete at once. */
+    public MemoryEngineDirectory() {}
+
+    /** Sets whether a {@link StorageEngine#flush} waits for {@link #completeFlushes}. */
+    public void delayFlushes(boolean delay) {
+        delayFlushes = delay;
+    }
+
+    boolean delaysFlushes() {
+        return delayFlushes;
+    }
+
+    /** Completes the flushes that were started, and returns whether there were any. */
+    public boolean completeFlushes() {
+        boolean any = false;
+        for (MemoryEngine engine : openEngines()) {
+            any |= engine.completeFlushes();
+        }
+        return any;
+    }
+
+    /** Sets whether every read through {@link StorageEngine#cached} misses the cache. */
+    public void missCache(boolean miss) {
+        cacheMisses = miss;
+    }
+
+    void requireCached() {
+        if (cacheMisses) {
+            throw new NotCachedException();
+        }
+    }
+
+    /** The number of batches of the active engine that a crash may lose. */
+    public synchronized int unflushedBatches() {
+        return active == null ? 0 : active.unflushedBatches();
+    }
+
+    /** Closes all engines, and loses all but the oldest {@code surviving} unflushed batches. */
+    public void crash(int surviving) {
+        openEngines().forEach(MemoryEngine::close);
+        synchronized (this) {
+            if (active != null) {
+                active.loseUnflushed(surviving);
+            }
+        }
+    }
+
+    /** Makes the active engine, if there is one, report corruption until it is set aside. */
+    public synchronized void corrupt(String file) {
+        if (active != null) {
+            active.fail(EngineException.corruption(file + ": checksum mismatch", null));
+        }
+    }
+
+    private synchronized List<MemoryEngine> openEngines() {
+        engines.removeIf(MemoryEngine::isClosed);
+        return List.copyOf(engines);
+    }
+
+    @Override
+    public @Nullable StorageEngine open() {
+        close();
+        synchronized (this) {
+            if (active != null) {
+                EngineException failure = active.failure();
+                if (failure != null) {
+                    throw failure;
+                }
+                active = add(active.tables());
+            }
+            return active;
+        }
+    }
+
+    @Override
+    public StorageEngine create() {
+        return add(new MemoryTables());
+    }
+
+    private synchronized MemoryEngine add(MemoryTables tables) {
+        MemoryEngine engine = new MemoryEngine(tables, this);
+        engines.removeIf(MemoryEngine::isClosed);
+        engines.add(engine);
+        return engine;
+    }
+
+    @Override
+    public CheckpointImport startImport() {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        return new CheckpointImport() {
+            @Override
+            public void write(ByteBuffer chunk) {
+                byte[] bytes = new byte[chunk.remaining()];
+                chunk.get(bytes);
+                all.writeBytes(bytes);
+            }
+
+            @Override
+            public StorageEngine finish() {
+                return add(MemoryTables.decode(ByteBuffer.wrap(all.toByteArray())));
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public synchronized void activate(StorageEngine engine) {
+        if (!(engine instanceof MemoryEngine own) || !openEngines().contains(own)) {
+            throw new IllegalArgumentException("the engine is not an open one of this directory");
+        }
+        own.flushNow();
+        active = own;
+    }
+
+    @Override
+    public synchronized String setAside() {
+        if (active != null) {
+            active.close();
+            active = null;
+        }
+        return "memory";
+    }
+
+    /** Closes all engines, which loses every unflushed batch. */
+    @Override
+    public void close() {
+        crash(0);
+    }
+}

@@ -1,0 +1,68 @@
+package io.jangada.kv.engine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An embedded, ordered key-value database without a log of its own. One thread at a time writes,
+ * and any thread reads.
+ *
+ * <p>A write is visible at once and durable later. After a crash the engine holds a prefix of its
+ * batches, each whole, which includes at least those before the last completed {@link #flush}.
+ *
+ * <p>Every method throws {@link EngineException} if it fails, also after {@link #close}.
+ */
+public interface StorageEngine extends EngineReader, AutoCloseable {
+
+    /**
+     * Returns a reader that never waits for the disk: it throws {@link NotCachedException} instead.
+     */
+    EngineReader cached();
+
+    /**
+     * Applies a batch atomically. The caller may then clear and reuse it. The call waits while the
+     * engine's write buffers are full, and while {@linkplain #isDiskFull the disk is}.
+     */
+    void write(WriteBatch batch);
+
+    /**
+     * Starts to make all earlier writes durable, and returns at once. The future completes on any
+     * thread, and exceptionally only if the engine has failed or was closed.
+     */
+    CompletableFuture<Void> flush();
+
+    /**
+     * Starts to give the space of deleted records back to the file system, and returns at once.
+     * This may rewrite all data, so call it only once a good share of the data was deleted.
+     */
+    CompletableFuture<Void> reclaimSpace();
+
+    /**
+     * Captures the current contents without copying them. Only the writing thread may call this,
+     * and it may have to wait for a flush. The caller must close the checkpoint.
+     */
+    Checkpoint checkpoint();
+
+    /** Reads all stored data and verifies its checksums. */
+    void verify();
+
+    /**
+     * Returns the first corruption or I/O error that any thread has met in this engine, including
+     * the engine's own threads; null if there is none. Never throws.
+     */
+    @Nullable EngineException failure();
+
+    /** Whether the engine lacks the disk space to make writes durable. Never throws. */
+    boolean isDiskFull();
+
+    /** The approximate size of the engine's files, in bytes. Never throws. */
+    long diskBytes();
+
+    /**
+     * Releases the engine without flushing it. Calls in progress on other threads finish or fail.
+     * An engine that is not the active one of its {@link EngineDirectory} is deleted. Idempotent.
+     */
+    @Override
+    void close();
+}

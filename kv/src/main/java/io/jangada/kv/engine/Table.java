@@ -1,0 +1,16 @@
+package io.jangada.kv.engine;
+
+/** The separate key spaces of an engine. An engine may tune each for its access pattern. */
+public enum Table {
+    /** Small records that are written in any order, and often looked up in vain. */
+    KEYS,
+    /** Small records that are mostly appended in key order, and scanned. */
+    CHANGES,
+    /** Large records that are mostly appended in key order, and looked up. */
+    VALUES,
+    /**
+     * A few records that are overwritten often. Keys that start with a zero byte belong to the
+     * store, and all others to the store's owner.
+     */
+    METADATA
+}

@@ -1,0 +1,84 @@
+package io.jangada.node;
+
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state machine that keeps its state on disk by itself. A start replays only the commands that it
+ * lacks, the log is compacted only behind what it has made durable, and {@link #snapshot} is called
+ * only when a follower or the application needs one.
+ *
+ * <p>The machine need not fsync each command, because the log has it. It must store the position
+ * that {@link #commit} gives it atomically with the state, so that after a crash it holds the exact
+ * state of some earlier {@code commit}. The apply thread calls all methods but {@link #open}.
+ *
+ * @param <R> the result of a command, which is delivered to its proposer
+ */
+public interface DurableStateMachine<R> extends StateMachine<R> {
+
+    /**
+     * The last log entry that a state contains.
+     *
+     * @param index the entry's log index; 0 for the initial state
+     * @param term the entry's term; 0 for the initial state
+     */
+    record Position(long index, long term) {
+        /** The position of the initial state. */
+        public static final Position NONE = new Position(0, 0);
+    }
+
+    /**
+     * Opens the stored state and returns its position. Called once, before all other methods, on
+     * the thread that starts the member and after the member has locked its directory.
+     */
+    Position open();
+
+    /**
+     * Stores {@code position} atomically with the changes since the previous call, without waiting
+     * for the disk. Called after each batch of log entries and after {@link Loader#end}, just
+     * before {@link #applied}.
+     */
+    void commit(Position position);
+
+    /**
+     * Makes everything up to the last {@link #commit} durable. It may return before that is done;
+     * the member waits for {@link #durableIndex}.
+     */
+    void flush();
+
+    /** Returns an index up to which the state is certain to survive a power failure. */
+    long durableIndex();
+
+    /**
+     * Whether the state is on disk yet. While this is false, the member treats the machine like any
+     * other {@link StateMachine}. It may change from false to true, but not back, for a machine
+     * that moves its state from memory to disk.
+     */
+    default boolean isDurable() {
+        return true;
+    }
+
+    /**
+     * Starts restoring a snapshot that was taken at the given {@linkplain ClusterVersion cluster
+     * version}. The member calls this in place of {@link #restorer()}.
+     */
+    default Loader restorer(int clusterVersion) {
+        return restorer();
+    }
+
+    /**
+     * Stores the result of the {@linkplain #resultCodec session} command at {@code index}, as part
+     * of the next {@link #commit}. The member needs it to rebuild its sessions after a restart,
+     * because it does not apply that command again.
+     */
+    default void saveResult(long index, Bytes result) {}
+
+    /** Returns what {@link #saveResult} stored for {@code index}, or null. */
+    default @Nullable Bytes savedResult(long index) {
+        return null;
+    }
+
+    /** Allows the machine to delete the saved results up to {@code index}. */
+    default void discardResults(long index) {}
+}
