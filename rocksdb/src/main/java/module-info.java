@@ -4,4 +4,6 @@ module io.jangada.rocksdb {
     requires transitive io.jangada.kv;
     requires rocksdbjni;
     requires static org.jspecify;
+
+    exports io.jangada.rocksdb;
 }

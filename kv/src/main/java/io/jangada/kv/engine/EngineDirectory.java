@@ -27,7 +27,8 @@ public interface EngineDirectory extends AutoCloseable {
      * Flushes {@code engine}, waits for that, and durably makes it the active one. The previous
      * engine stays usable until it is closed.
      *
-     * @throws IllegalArgumentException if the engine is not an open one of this directory
+     * @throws IllegalArgumentException if the engine is not an open one of this directory. It may
+     *     also refuse one that was created before the active one
      */
     void activate(StorageEngine engine);
 

@@ -1,0 +1,335 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.Checkpoint;
+import io.jangada.kv.engine.CheckpointImport;
+import io.jangada.kv.engine.EngineDirectory;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StorageEngine;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A directory of RocksDB engines. The caller must make sure that no other process writes it; a
+ * member's lock on its data directory does that. After {@link #close} it may be opened again.
+ */
+public final class RocksDbDirectory implements EngineDirectory {
+
+    /** The least memory that the engines of a directory can work with: 4 MiB. */
+    public static final long MEMORY_BYTES_MIN = 4 << 20;
+
+    private static final System.Logger LOG = System.getLogger(RocksDbDirectory.class.getName());
+
+    private final Path root;
+    private final long memoryBytes;
+    private final boolean readOnly;
+
+    // All guarded by this, which is never held while an engine waits for a flush or is closed.
+    private final EngineFiles files;
+    private final List<RocksDbEngine> engines = new ArrayList<>();
+    private final List<RocksDbImport> imports = new ArrayList<>();
+    private final List<RocksDbCheckpoint> checkpoints = new ArrayList<>();
+    private @Nullable RocksDbOptions options;
+    private @Nullable Path active;
+    private boolean closed;
+
+    /** An activation failed, so a restart may find either engine and none may be deleted. */
+    private boolean activeUnknown;
+
+    private RocksDbDirectory(Path root, long memoryBytes, boolean readOnly) {
+        if (memoryBytes < MEMORY_BYTES_MIN) {
+            throw new IllegalArgumentException(
+                    "memoryBytes must be at least " + MEMORY_BYTES_MIN + ", was " + memoryBytes);
+        }
+        this.root = root;
+        this.memoryBytes = memoryBytes;
+        this.readOnly = readOnly;
+        this.files = new EngineFiles(root);
+    }
+
+    /**
+     * Returns the directory at {@code path}, without touching it. The path is created with the
+     * first engine.
+     *
+     * @param memoryBytes the native memory for the caches and write buffers of all engines
+     *     together; at least {@link #MEMORY_BYTES_MIN}
+     */
+    public static RocksDbDirectory of(Path path, long memoryBytes) {
+        return new RocksDbDirectory(path, memoryBytes, false);
+    }
+
+    /**
+     * Like {@link #of}, for a tool that must change no file. The active engine can be opened, read
+     * and verified; whatever would write throws {@link IllegalStateException}.
+     */
+    public static RocksDbDirectory readOnly(Path path, long memoryBytes) {
+        return new RocksDbDirectory(path, memoryBytes, true);
+    }
+
+    /**
+     * Whether {@code path} has an active engine. This does not load RocksDB.
+     *
+     * @throws EngineException if the directory cannot be read
+     */
+    public static boolean hasActiveEngine(Path path) {
+        try {
+            return new EngineFiles(path).findActive() != null;
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(path, error);
+        }
+    }
+
+    /**
+     * Loads RocksDB's native library, from {@code java.library.path} or else from its jar. The
+     * first engine does this anyway; call it earlier to fail early. Thread-safe and idempotent.
+     *
+     * @throws EngineException if the library cannot be loaded
+     */
+    public static void loadLibrary() {
+        NativeLibrary.require();
+    }
+
+    /** Tries once: after a linkage error, a second attempt of RocksDB's loader waits forever. */
+    private static final class NativeLibrary {
+        private static final @Nullable String FAILURE = load();
+
+        private static @Nullable String load() {
+            try {
+                RocksDB.loadLibrary();
+                return null;
+            } catch (RuntimeException | LinkageError failure) {
+                return failure.toString();
+            }
+        }
+
+        static void require() {
+            if (FAILURE != null) {
+                throw EngineException.failure(
+                        "cannot load RocksDB's native library on %s %s: %s"
+                                .formatted(
+                                        System.getProperty("os.name"),
+                                        System.getProperty("os.arch"),
+                                        FAILURE),
+                        null);
+            }
+        }
+    }
+
+    @Override
+    public synchronized @Nullable StorageEngine open() {
+        if (!engines.isEmpty() || !imports.isEmpty() || !checkpoints.isEmpty()) {
+            throw new IllegalStateException(root + " is already open");
+        }
+        closed = false;
+        activeUnknown = false;
+        try {
+            active = files.findActive();
+            if (!readOnly) {
+                files.deleteLeftovers(active);
+            }
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(root, error);
+        }
+        return active == null
+                ? null
+                : openEngine(
+                        active,
+                        readOnly ? NativeDatabase.Mode.READ_ONLY : NativeDatabase.Mode.READ_WRITE);
+    }
+
+    private RocksDbEngine openEngine(Path directory, NativeDatabase.Mode mode) {
+        RocksDbEngine engine =
+                new RocksDbEngine(NativeDatabase.open(directory, options(), mode), this);
+        engines.add(engine);
+        if (!readOnly) {
+            engine.startErrorPolling();
+        }
+        return engine;
+    }
+
+    private RocksDbOptions options() {
+        requireOpen();
+        if (options == null) {
+            loadLibrary();
+            options = new RocksDbOptions(memoryBytes);
+        }
+        return options;
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw RocksDbErrors.closed(root);
+        }
+    }
+
+    void requireWritable() {
+        if (readOnly) {
+            throw new IllegalStateException(root + " was opened for reading only");
+        }
+    }
+
+    @Override
+    public synchronized StorageEngine create() {
+        Path directory = createEngineDirectory();
+        try {
+            return openEngine(directory, NativeDatabase.Mode.CREATE);
+        } catch (EngineException failure) {
+            deleteEngine(directory);
+            throw failure;
+        }
+    }
+
+    private Path createEngineDirectory() {
+        requireWritable();
+        requireOpen();
+        try {
+            return files.createEngine();
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(root, error);
+        }
+    }
+
+    @Override
+    public synchronized CheckpointImport startImport() {
+        RocksDbImport started = new RocksDbImport(createEngineDirectory(), this);
+        imports.add(started);
+        return started;
+    }
+
+    synchronized StorageEngine openImported(RocksDbImport finished) {
+        StorageEngine engine = openEngine(finished.directory(), NativeDatabase.Mode.READ_WRITE);
+        imports.remove(finished);
+        return engine;
+    }
+
+    /** Has {@code creator} link an engine's files into a new directory, and returns those. */
+    Checkpoint checkpoint(Consumer<Path> creator, Consumer<EngineException> onFailure) {
+        requireWritable();
+        try {
+            Path target;
+            synchronized (this) {
+                target = files.nextCheckpoint();
+            }
+            creator.accept(target);
+            synchronized (this) {
+                var created = new RocksDbCheckpoint(target, options(), onFailure, this::onClosed);
+                checkpoints.add(created);
+                return created;
+            }
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(root, error);
+        }
+    }
+
+    @Override
+    public void activate(StorageEngine engine) {
+        requireWritable();
+        requireActivatable(engine).flushNow();
+        synchronized (this) {
+            Path directory = requireActivatable(engine).directory();
+            try {
+                files.activate(directory);
+            } catch (IOException error) {
+                activeUnknown = true;
+                throw RocksDbErrors.translate(root, error);
+            }
+            Path replaced = active;
+            active = directory;
+            if (replaced != null
+                    && engines.stream().noneMatch(open -> open.directory().equals(replaced))) {
+                deleteEngine(replaced);
+            }
+        }
+    }
+
+    private synchronized RocksDbEngine requireActivatable(StorageEngine engine) {
+        requireOpen();
+        if (!(engine instanceof RocksDbEngine own) || !engines.contains(own)) {
+            throw new IllegalArgumentException("the engine is not an open one of " + root);
+        }
+        if (active != null && EngineFiles.number(own.directory()) < EngineFiles.number(active)) {
+            throw new IllegalArgumentException("the engine is older than the active one");
+        }
+        return own;
+    }
+
+    @Override
+    public String setAside() {
+        requireWritable();
+        List<RocksDbEngine> open;
+        synchronized (this) {
+            open = engines.stream().filter(engine -> engine.directory().equals(active)).toList();
+        }
+        open.forEach(RocksDbEngine::close);
+        synchronized (this) {
+            try {
+                Path target = files.setAside();
+                active = null;
+                return target.toString();
+            } catch (IOException error) {
+                throw RocksDbErrors.translate(root, error);
+            }
+        }
+    }
+
+    synchronized void onClosed(RocksDbEngine engine) {
+        if (engines.remove(engine) && !activeUnknown && !engine.directory().equals(active)) {
+            deleteEngine(engine.directory());
+        }
+    }
+
+    synchronized void onClosed(RocksDbImport abandoned) {
+        if (imports.remove(abandoned)) {
+            deleteEngine(abandoned.directory());
+        }
+    }
+
+    private synchronized void onClosed(RocksDbCheckpoint checkpoint) {
+        try {
+            if (checkpoints.remove(checkpoint)) {
+                EngineFiles.deleteTree(checkpoint.directory());
+            }
+        } catch (IOException error) {
+            logLeftover(checkpoint.directory(), error);
+        }
+    }
+
+    private void deleteEngine(Path directory) {
+        try {
+            files.deleteEngine(directory);
+        } catch (IOException error) {
+            logLeftover(directory, error);
+        }
+    }
+
+    private static void logLeftover(Path directory, IOException error) {
+        LOG.log(
+                Level.WARNING,
+                "cannot delete " + directory + ", which the next start deletes: " + error);
+    }
+
+    @Override
+    public void close() {
+        List<Runnable> closers = new ArrayList<>();
+        synchronized (this) {
+            closed = true;
+            engines.forEach(engine -> closers.add(engine::close));
+            checkpoints.forEach(checkpoint -> closers.add(checkpoint::close));
+            imports.forEach(started -> closers.add(started::close));
+        }
+        closers.forEach(Runnable::run);
+        synchronized (this) {
+            if (options != null) {
+                options.close();
+                options = null;
+            }
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.Checkpoint;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteOptions;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+/** One RocksDB as a {@link StorageEngine}, with a column family for each table and no log. */
+final class RocksDbEngine implements StorageEngine {
+
+    private static final long DISK_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long ERROR_POLL_MILLIS = 1000;
+
+    private final NativeDatabase database;
+    private final RocksDbDirectory owner;
+    private final RocksDbReader reader;
+    private final RocksDbReader cachedReader;
+    private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
+    private final ScheduledExecutorService flusher =
+            Executors.newSingleThreadScheduledExecutor(threads("jangada-store-flush"));
+    private final ExecutorService compactor =
+            Executors.newSingleThreadExecutor(threads("jangada-store-compact"));
+
+    private volatile boolean diskFull;
+
+    @FunctionalInterface
+    private interface Call {
+        void run() throws RocksDBException;
+    }
+
+    RocksDbEngine(NativeDatabase database, RocksDbDirectory owner) {
+        this.database = database;
+        this.owner = owner;
+        this.reader = new RocksDbReader(database, database.reading, this::record);
+        this.cachedReader = new RocksDbReader(database, database.readingCached, this::record);
+    }
+
+    /** Starts to look for errors of RocksDB's own threads, which only a write reports. */
+    void startErrorPolling() {
+        var unused =
+                flusher.scheduleWithFixedDelay(
+                        this::pollError,
+                        ERROR_POLL_MILLIS,
+                        ERROR_POLL_MILLIS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private void pollError() {
+        if (!database.tryAcquire()) {
+            return;
+        }
+        try (var nothing = new org.rocksdb.WriteBatch();
+                WriteOptions options = new WriteOptions()) {
+            database.db.write(options.setDisableWAL(true).setNoSlowdown(true), nothing);
+            diskFull = false;
+        } catch (RocksDBException error) {
+            if (RocksDbErrors.isDiskFull(error)) {
+                diskFull = true;
+            } else if (!RocksDbErrors.isIncomplete(error)) {
+                EngineException unused = record(error);
+            }
+        } finally {
+            database.release();
+        }
+    }
+
+    private static ThreadFactory threads(String name) {
+        return Thread.ofPlatform().name(name).daemon().factory();
+    }
+
+    Path directory() {
+        return database.directory;
+    }
+
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        return reader.get(table, key);
+    }
+
+    @Override
+    public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
+        reader.scan(table, from, to, visitor);
+    }
+
+    @Override
+    public EngineReader cached() {
+        return cachedReader;
+    }
+
+    @Override
+    public void write(WriteBatch batch) {
+        owner.requireWritable();
+        callWhenSpaceIsFree(() -> {
+            try (var converted = new org.rocksdb.WriteBatch()) {
+                for (WriteBatch.Write write : batch.writes()) {
+                    byte[] value = write.value();
+                    if (value == null) {
+                        converted.delete(database.family(write.table()), write.key());
+                    } else {
+                        converted.put(database.family(write.table()), write.key(), value);
+                    }
+                }
+                database.db.write(database.writing, converted);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> flush() {
+        return submit(flusher, this::flushNow);
+    }
+
+    void flushNow() {
+        callWhenSpaceIsFree(() -> {
+            try (FlushOptions options = new FlushOptions()) {
+                database.db.flush(
+                        options.setWaitForFlush(true).setAllowWriteStall(true), database.families);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> reclaimSpace() {
+        return submit(
+                compactor,
+                () -> {
+                    flushNow();
+                    for (ColumnFamilyHandle family : database.families) {
+                        callWhenSpaceIsFree(() ->
+                                database.db.compactRange(family, null, null, database.compacting));
+                    }
+                });
+    }
+
+    private CompletableFuture<Void> submit(ExecutorService executor, Runnable task) {
+        owner.requireWritable();
+        try {
+            return CompletableFuture.runAsync(task, executor);
+        } catch (RejectedExecutionException closed) {
+            throw RocksDbErrors.closed(directory());
+        }
+    }
+
+    @Override
+    public Checkpoint checkpoint() {
+        return owner.checkpoint(
+                target ->
+                        callWhenSpaceIsFree(() -> {
+                            try (var source = org.rocksdb.Checkpoint.create(database.db)) {
+                                source.createCheckpoint(target.toString());
+                            }
+                        }),
+                this::record);
+    }
+
+    @Override
+    public void verify() {
+        callWhenSpaceIsFree(database.db::verifyChecksum);
+    }
+
+    /** RocksDB resumes by itself within seconds of space becoming free. */
+    private void callWhenSpaceIsFree(Call call) {
+        while (!tryCall(call)) {
+            diskFull = true;
+            LockSupport.parkNanos(DISK_FULL_RETRY_NANOS);
+            if (Thread.currentThread().isInterrupted()) {
+                throw EngineException.failure(
+                        "interrupted while the disk of " + directory() + " was full", null);
+            }
+        }
+    }
+
+    /** Returns false if the disk is full. */
+    private boolean tryCall(Call call) {
+        database.acquire();
+        try {
+            call.run();
+            return true;
+        } catch (RocksDBException error) {
+            if (RocksDbErrors.isDiskFull(error)) {
+                return false;
+            }
+            throw record(error);
+        } finally {
+            database.release();
+        }
+    }
+
+    private EngineException record(RocksDBException error) {
+        if (database.isClosing()) {
+            return RocksDbErrors.closed(directory());
+        }
+        EngineException translated = RocksDbErrors.translate(directory(), error);
+        record(translated);
+        return translated;
+    }
+
+    private void record(EngineException error) {
+        failure.compareAndSet(null, error);
+    }
+
+    @Override
+    public @Nullable EngineException failure() {
+        return failure.get();
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return diskFull;
+    }
+
+    @Override
+    public long diskBytes() {
+        if (!database.tryAcquire()) {
+            return 0;
+        }
+        try {
+            return database.db.getAggregatedLongProperty("rocksdb.total-sst-files-size");
+        } catch (RocksDBException unknownProperty) {
+            return 0;
+        } finally {
+            database.release();
+        }
+    }
+
+    @Override
+    public void close() {
+        database.close();
+        flusher.shutdown(); // the queued tasks still run, and fail their futures
+        compactor.shutdown();
+        owner.onClosed(this);
+    }
+}

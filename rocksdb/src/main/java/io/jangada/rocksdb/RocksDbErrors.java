@@ -1,0 +1,63 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.EngineException;
+
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Classifies the errors of RocksDB and of the file system. */
+final class RocksDbErrors {
+
+    private RocksDbErrors() {}
+
+    /** A file that is missing counts as corruption: RocksDB opens only files that it wrote. */
+    static EngineException translate(Path directory, RocksDBException error) {
+        String detail = String.valueOf(error.getMessage());
+        boolean corrupt =
+                hasCode(error, Status.Code.Corruption)
+                        || detail.contains("No such file or directory")
+                        || detail.contains("does not exist")
+                        || detail.contains("Column family not found");
+        return corrupt
+                ? EngineException.corruption(corruptMessage(directory, detail), error)
+                : EngineException.failure(failedMessage(directory, detail), error);
+    }
+
+    static EngineException translate(Path directory, IOException error) {
+        return error instanceof NoSuchFileException
+                ? EngineException.corruption(
+                        corruptMessage(directory, error.getMessage() + " is missing"), error)
+                : EngineException.failure(failedMessage(directory, error.toString()), error);
+    }
+
+    private static String corruptMessage(Path directory, String detail) {
+        return "the storage engine in " + directory + " is corrupt: " + detail;
+    }
+
+    private static String failedMessage(Path directory, String detail) {
+        return "the storage engine in " + directory + " failed: " + detail;
+    }
+
+    static EngineException closed(Path directory) {
+        return EngineException.failure("the storage engine in " + directory + " is closed", null);
+    }
+
+    /** Whether the call would have had to wait, and was told not to. */
+    static boolean isIncomplete(RocksDBException error) {
+        return hasCode(error, Status.Code.Incomplete);
+    }
+
+    static boolean isDiskFull(RocksDBException error) {
+        Status status = error.getStatus();
+        return status != null && status.getSubCode() == Status.SubCode.NoSpace;
+    }
+
+    private static boolean hasCode(RocksDBException error, Status.Code code) {
+        Status status = error.getStatus();
+        return status != null && status.getCode() == code;
+    }
+}

@@ -1,0 +1,135 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.CheckpointImport;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StorageEngine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Writes the files of a checkpoint into the directory of a new engine. */
+final class RocksDbImport implements CheckpointImport {
+
+    private final Path directory;
+    private final RocksDbDirectory owner;
+
+    // All guarded by this, because the directory may close the import from another thread.
+    private ByteBuffer header = ByteBuffer.allocate(CheckpointFormat.HEADER_BYTES);
+
+    /** The files whose header has not been read; -1 before the checkpoint's own header. */
+    private int filesLeft = -1;
+
+    private @Nullable FileChannel file;
+    private long fileBytesLeft;
+    private boolean closed;
+
+    RocksDbImport(Path directory, RocksDbDirectory owner) {
+        this.directory = directory;
+        this.owner = owner;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    @Override
+    public synchronized void write(ByteBuffer chunk) {
+        requireOpen();
+        try {
+            while (chunk.hasRemaining()) {
+                if (file != null) {
+                    writeContent(file, chunk);
+                } else {
+                    readHeader(chunk);
+                }
+                if (file != null && fileBytesLeft == 0) {
+                    file.force(true);
+                    file.close();
+                    file = null;
+                }
+            }
+        } catch (FileAlreadyExistsException twice) {
+            throw CheckpointFormat.invalid("it has two files of one name");
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(directory, error);
+        }
+    }
+
+    private void writeContent(FileChannel target, ByteBuffer chunk) throws IOException {
+        int length = (int) Math.min(chunk.remaining(), fileBytesLeft);
+        int written = target.write(chunk.slice(chunk.position(), length));
+        chunk.position(chunk.position() + written);
+        fileBytesLeft -= written;
+    }
+
+    private void readHeader(ByteBuffer chunk) throws IOException {
+        if (filesLeft == 0) {
+            throw CheckpointFormat.invalid("bytes follow its end");
+        }
+        while (header.hasRemaining() && chunk.hasRemaining()) {
+            header.put(chunk.get());
+        }
+        if (header.hasRemaining()) {
+            return;
+        }
+        if (filesLeft < 0) {
+            filesLeft = CheckpointFormat.decodeHeader(header.flip());
+        } else {
+            CheckpointFormat.FileHeader next = CheckpointFormat.decodeFileHeader(header.flip());
+            file =
+                    FileChannel.open(
+                            directory.resolve(next.name()),
+                            StandardOpenOption.CREATE_NEW,
+                            StandardOpenOption.WRITE);
+            fileBytesLeft = next.size();
+            filesLeft--;
+        }
+        header = ByteBuffer.allocate(CheckpointFormat.FILE_HEADER_BYTES);
+    }
+
+    @Override
+    public StorageEngine finish() {
+        synchronized (this) {
+            requireOpen();
+            if (filesLeft != 0 || file != null) {
+                throw CheckpointFormat.invalid("it is incomplete");
+            }
+        }
+        try {
+            return owner.openImported(this);
+        } catch (EngineException unusable) {
+            if (unusable.isCorruption()) { // not of this member's own data
+                throw CheckpointFormat.invalid(String.valueOf(unusable.getMessage()));
+            }
+            throw unusable;
+        }
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw RocksDbErrors.closed(directory);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            synchronized (this) {
+                closed = true;
+                if (file != null) {
+                    file.close();
+                }
+            }
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(directory, error);
+        } finally {
+            owner.onClosed(this);
+        }
+    }
+}

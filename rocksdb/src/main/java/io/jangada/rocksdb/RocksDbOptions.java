@@ -1,0 +1,134 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.Table;
+
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.RocksDB;
+import org.rocksdb.WriteBufferManager;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The settings and the native memory that all engines of a directory share. One block cache holds
+ * data, indexes and filters, and the write buffers are charged to it.
+ */
+final class RocksDbOptions implements AutoCloseable {
+
+    /** Fixed, because a checkpoint may go to a member with an older RocksDB. */
+    private static final int TABLE_FORMAT_VERSION = 6;
+
+    private static final int OPEN_FILES_MAX = 256;
+    private static final long WRITE_BUFFER_BYTES_MAX = 128L << 20;
+
+    /** Bounds the extra disk space that one compaction takes. */
+    private static final long COMPACTION_BYTES_MAX = 256L << 20;
+
+    private final List<AbstractNativeReference> resources = new ArrayList<>();
+    private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
+    private final DBOptions existing;
+    private final DBOptions creating;
+
+    RocksDbOptions(long memoryBytes) {
+        Cache cache = own(new LRUCache(memoryBytes, 2, false, 0.5));
+        long writeBufferBytes = Math.min(memoryBytes / 3, WRITE_BUFFER_BYTES_MAX);
+        WriteBufferManager buffers = own(new WriteBufferManager(writeBufferBytes, cache));
+        existing = database(buffers);
+        creating = database(buffers).setCreateIfMissing(true).setCreateMissingColumnFamilies(true);
+        for (Table table : Table.values()) {
+            families.add(
+                    new ColumnFamilyDescriptor(
+                            familyName(table), family(table, cache, writeBufferBytes)));
+        }
+    }
+
+    private DBOptions database(WriteBufferManager buffers) {
+        return own(new DBOptions())
+                // Without a log, only this keeps a batch whole across the column families.
+                .setAtomicFlush(true)
+                .setAvoidFlushDuringShutdown(true)
+                .setWriteBufferManager(buffers)
+                .setAllowConcurrentMemtableWrite(false)
+                .setMaxBackgroundJobs(2)
+                // A start opens table files only when it needs them, so it does not grow with them.
+                .setMaxOpenFiles(OPEN_FILES_MAX)
+                .setTableCacheNumshardbits(2)
+                .setMaxFileOpeningThreads(1)
+                .setSkipStatsUpdateOnDbOpen(true)
+                // Spreads the write-back, so that the Raft log's fsyncs wait for little of it.
+                .setBytesPerSync(1 << 20)
+                .setAllowFAllocate(false)
+                .setMaxManifestFileSize(4 << 20)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(1 << 20)
+                .setKeepLogFileNum(2)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0);
+    }
+
+    private ColumnFamilyOptions family(Table table, Cache cache, long writeBufferBytes) {
+        BlockBasedTableConfig format =
+                new BlockBasedTableConfig()
+                        .setFormatVersion(TABLE_FORMAT_VERSION)
+                        .setBlockCache(cache)
+                        .setBlockSize(table == Table.VALUES ? 8 << 10 : 4 << 10)
+                        .setIndexType(IndexType.kTwoLevelIndexSearch)
+                        .setCacheIndexAndFilterBlocks(true)
+                        .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                        // The top level of an index has whole keys, which may be large.
+                        .setPinTopLevelIndexAndFilter(table != Table.KEYS);
+        ColumnFamilyOptions options =
+                own(new ColumnFamilyOptions())
+                        .setWriteBufferSize(writeBufferBytes)
+                        .setArenaBlockSize(64 << 10)
+                        .setMaxWriteBufferNumber(2)
+                        .setMaxCompactionBytes(COMPACTION_BYTES_MAX)
+                        .setCompressionType(CompressionType.LZ4_COMPRESSION);
+        if (table == Table.KEYS) {
+            format.setFilterPolicy(own(new BloomFilter(10))).setPartitionFilters(true);
+            options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.01);
+            options.setMaxBytesForLevelBase(16L << 20).setTargetFileSizeBase(16L << 20);
+        }
+        return options.setTableFormatConfig(format);
+    }
+
+    private static byte[] familyName(Table table) {
+        return switch (table) {
+            case KEYS -> "keys".getBytes(StandardCharsets.US_ASCII);
+            case CHANGES -> "changes".getBytes(StandardCharsets.US_ASCII);
+            case VALUES -> "values".getBytes(StandardCharsets.US_ASCII);
+            case METADATA -> RocksDB.DEFAULT_COLUMN_FAMILY;
+        };
+    }
+
+    private <T extends AbstractNativeReference> T own(T resource) {
+        resources.add(resource);
+        return resource;
+    }
+
+    DBOptions database(boolean create) {
+        return create ? creating : existing;
+    }
+
+    /** The column families, in the order of {@link Table}. */
+    List<ColumnFamilyDescriptor> families() {
+        return families;
+    }
+
+    /** Call this only after all engines are closed. */
+    @Override
+    public void close() {
+        resources.reversed().forEach(AbstractNativeReference::close);
+    }
+}

@@ -1,0 +1,83 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.NotCachedException;
+import io.jangada.kv.engine.Table;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+import java.util.Arrays;
+import java.util.function.Function;
+
+/** The reads of an engine, either from anywhere or only from memory. */
+final class RocksDbReader implements EngineReader {
+
+    private final NativeDatabase database;
+    private final ReadOptions options;
+    private final Function<RocksDBException, EngineException> onError;
+
+    RocksDbReader(
+            NativeDatabase database,
+            ReadOptions options,
+            Function<RocksDBException, EngineException> onError) {
+        this.database = database;
+        this.options = options;
+        this.onError = onError;
+    }
+
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        database.acquire();
+        try {
+            return database.db.get(database.family(table), options, key);
+        } catch (RocksDBException error) {
+            throw translate(error);
+        } finally {
+            database.release();
+        }
+    }
+
+    @Override
+    public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
+        database.acquire();
+        try {
+            if (to == null) {
+                scan(table, from, options, visitor);
+            } else if (Arrays.compareUnsigned(from, to) < 0) {
+                // The bound keeps the iterator from walking over deleted records after the range.
+                try (Slice end = new Slice(to);
+                        ReadOptions bounded = new ReadOptions(options)) {
+                    scan(table, from, bounded.setIterateUpperBound(end), visitor);
+                }
+            }
+        } catch (RocksDBException error) {
+            throw translate(error);
+        } finally {
+            database.release();
+        }
+    }
+
+    private void scan(Table table, byte[] from, ReadOptions bounded, Visitor visitor)
+            throws RocksDBException {
+        try (RocksIterator records = database.db.newIterator(database.family(table), bounded)) {
+            for (records.seek(from); records.isValid(); records.next()) {
+                if (!visitor.visit(records.key(), records.value())) {
+                    return;
+                }
+                if (database.isClosing()) {
+                    throw RocksDbErrors.closed(database.directory);
+                }
+            }
+            records.status(); // an error also ends the iteration
+        }
+    }
+
+    private RuntimeException translate(RocksDBException error) {
+        return RocksDbErrors.isIncomplete(error) ? new NotCachedException() : onError.apply(error);
+    }
+}

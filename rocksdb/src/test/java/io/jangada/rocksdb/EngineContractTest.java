@@ -1,0 +1,196 @@
+package io.jangada.rocksdb;
+
+import static io.jangada.rocksdb.Records.bytes;
+import static io.jangada.rocksdb.Records.contents;
+import static io.jangada.rocksdb.Records.copy;
+import static io.jangada.rocksdb.Records.put;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.engine.Checkpoint;
+import io.jangada.kv.engine.CheckpointImport;
+import io.jangada.kv.engine.EngineDirectory;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Holds RocksDB and the simulator's engine to the same contract. */
+@ParameterizedClass
+@ValueSource(strings = {"rocksdb", "memory"})
+class EngineContractTest {
+
+    @Parameter String kind = "";
+    @TempDir Path path = Path.of("");
+    EngineDirectory directory;
+    StorageEngine engine;
+
+    @BeforeEach
+    void activateEngine() {
+        directory =
+                kind.equals("memory")
+                        ? new MemoryEngineDirectory()
+                        : RocksDbDirectory.of(path.resolve("store"), 16 << 20);
+        assertThat(directory.open()).isNull();
+        engine = directory.create();
+        directory.activate(engine);
+    }
+
+    @AfterEach
+    void close() {
+        directory.close();
+    }
+
+    private StorageEngine restart() {
+        directory.close();
+        return requireNonNull(directory.open());
+    }
+
+    @Test
+    void appliesBatchInOrderAndKeepsTablesApart() {
+        WriteBatch batch = new WriteBatch();
+        batch.put(Table.KEYS, bytes("a"), bytes("1"));
+        batch.put(Table.KEYS, bytes("a"), bytes("2"));
+        batch.put(Table.VALUES, bytes("a"), bytes(""));
+        batch.put(Table.CHANGES, bytes("a"), bytes("3"));
+        batch.delete(Table.CHANGES, bytes("a"));
+        engine.write(batch);
+
+        assertThat(contents(engine)).containsExactly("KEYS a=2", "VALUES a=");
+        assertThat(engine.get(Table.VALUES, bytes("a"))).isEmpty();
+        assertThat(engine.cached().get(Table.KEYS, bytes("a"))).isEqualTo(bytes("2"));
+        assertThat(engine.get(Table.CHANGES, bytes("a"))).isNull();
+    }
+
+    @Test
+    void scansHalfOpenRangeInUnsignedOrderWithoutLaterWrites() {
+        List.of("a", "b", "é", "c", "ü").forEach(key -> put(engine, key, "old"));
+        List<String> seen = new ArrayList<>();
+
+        engine.scan(
+                Table.KEYS,
+                bytes("b"),
+                bytes("ü"),
+                (key, value) -> {
+                    put(engine, "d", "new");
+                    return seen.add(new String(key, StandardCharsets.UTF_8));
+                });
+        engine.scan(Table.KEYS, bytes("c"), bytes("a"), (_, _) -> seen.add("inverted"));
+        engine.scan(Table.KEYS, bytes("a"), null, (_, _) -> !seen.add("once"));
+
+        assertThat(seen).containsExactly("b", "c", "é", "once");
+    }
+
+    @Test
+    void keepsFlushedWritesAndLosesTheRest() {
+        put(engine, "a", "flushed");
+        engine.flush().join();
+        put(engine, "b", "lost");
+
+        assertThat(contents(restart())).containsExactly("KEYS a=flushed");
+    }
+
+    @Test
+    void replacesEngineOnlyWhenItIsActivated() {
+        put(engine, "a", "first");
+        engine.flush().join();
+        StorageEngine abandoned = directory.create();
+        put(abandoned, "a", "abandoned");
+        abandoned.flush().join();
+        StorageEngine first = restart();
+        assertThat(contents(first)).containsExactly("KEYS a=first");
+
+        StorageEngine second = directory.create();
+        put(second, "a", "second");
+        directory.activate(second);
+
+        assertThat(contents(first)).containsExactly("KEYS a=first");
+        assertThat(contents(restart())).containsExactly("KEYS a=second");
+    }
+
+    @Test
+    void hasNoEngineAfterSettingAsideEvenWhileReplacedOneIsOpen() {
+        directory.activate(directory.create());
+
+        assertThat(directory.setAside()).isNotBlank();
+
+        directory.close();
+        assertThat(directory.open()).isNull();
+    }
+
+    @Test
+    void copiesCheckpointThatOutlivesLaterWritesAndItsEngine() {
+        put(engine, "a", "captured");
+        try (Checkpoint checkpoint = engine.checkpoint();
+                CheckpointImport target = directory.startImport()) {
+            put(engine, "a", "later");
+            engine.reclaimSpace().join();
+            engine.close();
+            copy(checkpoint, checkpoint.size(), 37, target);
+            directory.activate(target.finish());
+        }
+
+        assertThat(contents(restart())).containsExactly("KEYS a=captured");
+    }
+
+    @Test
+    void refusesCheckpointThatIsTooShortOrTooLong() {
+        try (Checkpoint checkpoint = engine.checkpoint();
+                CheckpointImport cut = directory.startImport();
+                CheckpointImport padded = directory.startImport()) {
+            copy(checkpoint, checkpoint.size() - 1, 1 << 20, cut);
+            copy(checkpoint, checkpoint.size(), 1 << 20, padded);
+
+            assertThatThrownBy(cut::finish)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessage("invalid checkpoint: it is incomplete");
+            assertThatThrownBy(
+                            () -> {
+                                padded.write(ByteBuffer.allocate(1));
+                                padded.finish();
+                            })
+                    .hasMessage("invalid checkpoint: bytes follow its end");
+            assertThatThrownBy(() -> checkpoint.read(checkpoint.size(), ByteBuffer.allocate(1)))
+                    .isInstanceOf(IndexOutOfBoundsException.class);
+        }
+    }
+
+    @Test
+    void failsEveryCallAfterClose() {
+        engine.close();
+        engine.close();
+
+        List<Runnable> calls =
+                List.of(
+                        () -> engine.get(Table.KEYS, bytes("a")),
+                        () -> contents(engine),
+                        () -> put(engine, "a", "1"),
+                        () -> engine.flush().join(),
+                        engine::checkpoint,
+                        engine::verify);
+        for (Runnable call : calls) {
+            assertThatThrownBy(call::run)
+                    .isInstanceOf(EngineException.class)
+                    .hasMessageEndingWith("is closed");
+        }
+        assertThat(engine.failure()).isNull();
+    }
+}
