@@ -86,23 +86,23 @@ final class ClusterBench {
         this.warmUpSeconds = warmUpSeconds;
     }
 
-    List<WorkloadResult> run(Path directory, List<BenchWorkload> rows)
+    List<WorkloadResult> run(
+            Path directory, List<BenchWorkload> rows, ProcessCluster.ServerProduct peer)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each product in " + directory);
         try (ProcessCluster ours =
                         ProcessCluster.start(ProcessCluster.ServerProduct.JANGADA, directory);
-                ProcessCluster theirs =
-                        ProcessCluster.start(ProcessCluster.ServerProduct.ETCD, directory)) {
+                ProcessCluster theirs = ProcessCluster.start(peer, directory)) {
             ClosedLoopLoad a = new ClosedLoopLoad(ours);
             ClosedLoopLoad b = new ClosedLoopLoad(theirs);
             boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);
             if (keys) {
                 warmUp(a, ProcessCluster.ServerProduct.JANGADA);
-                warmUp(b, ProcessCluster.ServerProduct.ETCD);
+                warmUp(b, peer);
             }
             List<WorkloadResult> results = new ArrayList<>();
             for (BenchWorkload row : rows) {
-                results.add(measure(row, a, b));
+                results.add(measure(row, a, b, peer));
             }
             if (keys) {
                 BenchOutput.progress("verifying the acknowledged writes");
@@ -111,7 +111,8 @@ final class ClusterBench {
                                 + a.verify()
                                 + " keys of jangada and "
                                 + b.verify()
-                                + " of etcd");
+                                + " of "
+                                + peer.label);
             }
             return results;
         }
@@ -162,13 +163,17 @@ final class ClusterBench {
         return measured;
     }
 
-    private WorkloadResult measure(BenchWorkload row, ClosedLoopLoad a, ClosedLoopLoad b)
+    private WorkloadResult measure(
+            BenchWorkload row,
+            ClosedLoopLoad a,
+            ClosedLoopLoad b,
+            ProcessCluster.ServerProduct peer)
             throws InterruptedException {
         WorkloadResult result = new WorkloadResult(row, new ArrayList<>(), new ArrayList<>());
         BenchOutput.progress(row.label());
         if (row.needsOwnWarmUp()) {
             warmUp(row, a, ProcessCluster.ServerProduct.JANGADA);
-            warmUp(row, b, ProcessCluster.ServerProduct.ETCD);
+            warmUp(row, b, peer);
         }
         for (ClosedLoopLoad load : List.of(a, b, b, a)) {
             (load == a ? result.ours() : result.theirs()).add(runOnce(row, load));

@@ -35,7 +35,7 @@ final class JoinCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         JoinBench bench = new JoinBench(mebibytes);
         StringBuilder table = new StringBuilder(JoinBench.JoinResult.header());
-        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.values()) {
+        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
             Path run = folder.create();
             table.append(bench.run(product, run).line());
             RunDirectory.delete(run);

@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
             HandoverCommand.class,
             RestartCommand.class,
             JoinCommand.class,
+            StoreCommand.class,
             MicroCommand.class
         },
         mixinStandardHelpOptions = true,
@@ -91,7 +92,8 @@ public final class Main implements Callable<Integer> {
         List<ClusterBench.BenchWorkload> rows = ClusterBench.rows(words);
         ClusterBench bench = new ClusterBench(seconds, warmUp);
         Path run = folder.create();
-        List<ClusterBench.WorkloadResult> results = bench.run(run, rows);
+        List<ClusterBench.WorkloadResult> results =
+                bench.run(run, rows, ProcessCluster.ServerProduct.ETCD);
         System.out.print(ClusterBenchReport.table(results));
         if (json != null) {
             Files.writeString(json, ClusterBenchReport.json(results, seconds) + "\n");

@@ -45,7 +45,7 @@ final class OverloadCommand implements Callable<Integer> {
         Path run = folder.create();
         OverloadBench bench = new OverloadBench(seconds, times);
         StringBuilder table = new StringBuilder(OverloadBench.OverloadResult.header());
-        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.values()) {
+        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
             if (product == ProcessCluster.ServerProduct.JANGADA || !withoutEtcd) {
                 table.append(bench.run(product, run).table());
             }

@@ -21,6 +21,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +36,16 @@ import java.util.stream.Stream;
  * started.
  */
 final class ProcessCluster implements AutoCloseable {
-    /** The servers that can be measured. Both accept etcd's flags. */
+    /** The servers that can be measured. All accept etcd's flags. */
     enum ServerProduct {
         JANGADA("jangada"),
-        ETCD("etcd");
+        ETCD("etcd"),
+
+        /** Jangada held at cluster version 1, where its store is on the heap. */
+        JANGADA_IN_MEMORY("in-memory");
+
+        /** The products that most benchmarks compare. */
+        static final List<ServerProduct> COMPARED = List.of(JANGADA, ETCD);
 
         final String label;
 
@@ -51,7 +58,15 @@ final class ProcessCluster implements AutoCloseable {
                 return List.of("etcd", "--log-level", "error");
             }
             String launcher = Path.of(System.getProperty("jangada.root"), "jangada").toString();
-            return List.of(launcher, "server", "--log-level", "warn");
+            return this == JANGADA
+                    ? List.of(launcher, "server", "--log-level", "warn")
+                    : List.of(
+                            launcher,
+                            "server",
+                            "--log-level",
+                            "warn",
+                            "--max-cluster-version",
+                            "1");
         }
     }
 
@@ -59,15 +74,15 @@ final class ProcessCluster implements AutoCloseable {
      * The resource limits of a member.
      *
      * @param wrapper a command prefix, such as {@code taskset}
-     * @param heap the JVM's heap size, in the syntax of -Xmx
+     * @param heap the JVM's heap size, in the syntax of -Xmx; empty for the member's default
      */
     record ResourceLimits(List<String> wrapper, String heap) {
-        static final ResourceLimits NONE = new ResourceLimits(List.of(), "3g");
+        static final ResourceLimits NONE = new ResourceLimits(List.of(), "");
     }
 
     private static final int MEMBERS = 3;
     private static final long READY_SECONDS = 60;
-    private static final long LONG_TIMEOUT_SECONDS = 600;
+    private static final long LONG_TIMEOUT_SECONDS = 1200;
     private static final int SMALL_WINDOW_BYTES = 1 << 16;
     private static final ByteString READY = ByteString.copyFromUtf8("ready");
 
@@ -149,7 +164,7 @@ final class ProcessCluster implements AutoCloseable {
                         "--initial-cluster-state",
                         i < MEMBERS ? "new" : "existing",
                         "--quota-backend-bytes",
-                        Long.toString(8L << 30)));
+                        Long.toString(64L << 30)));
         command.addAll(flags);
         File log = directory.resolve(product.label + i + ".log").toFile();
         ProcessBuilder builder =
@@ -158,8 +173,10 @@ final class ProcessCluster implements AutoCloseable {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
         builder.environment().put("JANGADA_NO_BUILD", "1");
         builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
-        builder.environment()
-                .merge("JANGADA_JAVA_OPTS", "-Xmx" + limits.heap, ProcessCluster::joinOptions);
+        if (!limits.heap.isEmpty()) {
+            builder.environment()
+                    .merge("JANGADA_JAVA_OPTS", "-Xmx" + limits.heap, ProcessCluster::joinOptions);
+        }
         return builder.start();
     }
 
@@ -445,20 +462,27 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Returns the total size of a member's files. */
     long diskBytes(int index) throws IOException {
-        long sum = 0;
         try (Stream<Path> files = Files.walk(dataDirectories.get(index))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                sum += Files.size(file);
+            // The length of a file that the member has just deleted is 0.
+            return files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
+        } catch (UncheckedIOException unreadable) {
+            if (unreadable.getCause() instanceof NoSuchFileException) {
+                return diskBytes(index);
             }
+            throw unreadable.getCause();
         }
-        return sum;
     }
 
     /** Returns the highest peak resident memory of any member. */
     long residentBytesMax() {
+        return statusBytesMax("VmHWM");
+    }
+
+    /** Returns the highest value that any member has for a size in {@code /proc/PID/status}. */
+    long statusBytesMax(String name) {
         long most = 0;
         for (Process process : processes) {
-            most = Math.max(most, ProcessCounters.counter(process, "status", "VmHWM") << 10);
+            most = Math.max(most, ProcessCounters.counter(process, "status", name) << 10);
         }
         return most;
     }

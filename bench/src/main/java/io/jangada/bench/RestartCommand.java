@@ -15,10 +15,9 @@ import java.util.concurrent.Callable;
         description = {
             "Measures how long a killed follower takes to serve again.",
             "The time runs from the start of its process until it serves a linearizable read,",
-            "in a cluster of three, for Jangada and then etcd. In the first case all data is",
-            "in the log (by default Jangada takes a snapshot every 256 MiB, so its log is",
-            "never longer). In the second the log is short, and the data is in etcd's backend",
-            "or Jangada's snapshot. Files are in the page cache."
+            "in a cluster of three, for Jangada and then etcd. In the first case the flags",
+            "ask for no snapshots, so that the log is as long as the product lets it grow. In",
+            "the second the log is short. Files are in the page cache."
         })
 final class RestartCommand implements Callable<Integer> {
     @Option(
@@ -41,7 +40,7 @@ final class RestartCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         RestartBench bench = new RestartBench(mebibytes, times);
         StringBuilder table = new StringBuilder(RestartBench.RestartResult.header());
-        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.values()) {
+        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
             Path run = folder.create();
             bench.run(product, run).forEach(row -> table.append(row.line()));
             RunDirectory.delete(run);

@@ -90,7 +90,8 @@ final class SnapshotBench {
     SnapshotBenchResult run(Path directory) throws IOException, InterruptedException {
         BenchOutput.progress("starting three members in " + directory);
         try (ProcessCluster cluster =
-                        ProcessCluster.start(ProcessCluster.ServerProduct.JANGADA, directory);
+                        ProcessCluster.start(
+                                ProcessCluster.ServerProduct.JANGADA_IN_MEMORY, directory);
                 SnapshotFileMonitor monitor = new SnapshotFileMonitor(cluster.dataDirectories())) {
             BenchOutput.progress("writing " + mebibytes + " MiB");
             new StoreFiller(cluster).fill((long) mebibytes << 20);

@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
             "Measures how writing snapshots affects put latency.",
             "One uninterrupted run on three Jangada members compares puts during and between",
             "snapshots. The members write their snapshots at the same time, to the same disk.",
+            "They are held at cluster version 1: the store on disk writes no such snapshots.",
             "Any failed operation fails the run, and all acknowledged keys are read back."
         })
 final class SnapshotBenchCommand implements Callable<Integer> {

@@ -3,22 +3,37 @@ package io.jangada.bench;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
 
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Fills a store with distinct keys, in sequential transactions of 100 puts. */
+/**
+ * Fills a store with distinct keys and random values, in sequential transactions of 100 puts. The
+ * keys arrive in no order, as ascending keys are the best case of every storage engine.
+ */
 final class StoreFiller {
+
     private static final int VALUE_BYTES = 1024;
     private static final int PUTS_PER_TXN = 100;
     private static final int CLIENTS = 20;
+    private static final int SAMPLE_KEYS = 2000;
+
+    /** Odd, so that multiplying by it maps different numbers to different keys. */
+    private static final long SCATTER = 0x9e3779b97f4a7c15L;
 
     private final ProcessCluster cluster;
-    private final Random random = new Random(11);
 
     StoreFiller(ProcessCluster cluster) {
         this.cluster = cluster;
@@ -26,14 +41,36 @@ final class StoreFiller {
 
     /** Writes until {@code bytes} of values are stored. */
     void fill(long bytes) {
+        fillKeys(Math.ceilDiv(bytes, VALUE_BYTES));
+    }
+
+    /** Writes the keys with the numbers from 0 up to {@code keys}. */
+    void fillKeys(long keys) {
         ManagedChannel channel = cluster.connect(cluster.leader());
         try {
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-            for (long key = 0; key * VALUE_BYTES < bytes; key += PUTS_PER_TXN) {
-                var _ = kv.withDeadlineAfter(1, TimeUnit.MINUTES).txn(transaction(key));
+            for (long first = 0; first < keys; first += PUTS_PER_TXN) {
+                TxnRequest txn = transaction(first, Math.min(keys, first + PUTS_PER_TXN));
+                var _ =
+                        Polling.until(
+                                cluster.product.label + " accepted no write",
+                                () -> tryWrite(kv, txn));
             }
         } finally {
             channel.shutdownNow();
+        }
+    }
+
+    /** A long fill may meet an election. Writing the same values again is harmless. */
+    private static Optional<TxnResponse> tryWrite(KVGrpc.KVBlockingStub kv, TxnRequest txn) {
+        try {
+            return Optional.of(kv.withDeadlineAfter(1, TimeUnit.MINUTES).txn(txn));
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+                throw failed;
+            }
+            BenchOutput.progress("repeating a write: " + failed.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -45,19 +82,55 @@ final class StoreFiller {
         }
     }
 
-    private TxnRequest transaction(long first) {
+    /** Reads random ones of the first {@code keys} from a member; throws if a value is wrong. */
+    void verifySample(int member, long keys) {
+        cluster.awaitServing(member);
+        Random random = new Random(member);
+        ManagedChannel channel = cluster.connect(member);
+        try {
+            for (int i = 0; i < SAMPLE_KEYS; i++) {
+                long number = random.nextLong(keys);
+                RangeResponse found =
+                        KVGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                                .range(
+                                        RangeRequest.newBuilder()
+                                                .setKey(key(number))
+                                                .setSerializable(true)
+                                                .build());
+                if (found.getKvsCount() != 1 || !found.getKvs(0).getValue().equals(value(number))) {
+                    throw new IllegalStateException(
+                            "%s%d has a wrong value for %s"
+                                    .formatted(
+                                            cluster.product.label,
+                                            member,
+                                            key(number).toStringUtf8()));
+                }
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    static ByteString key(long number) {
+        return ByteString.copyFromUtf8("fill-" + HexFormat.of().toHexDigits(number * SCATTER));
+    }
+
+    private static ByteString value(long number) {
         byte[] value = new byte[VALUE_BYTES];
+        new SplittableRandom(number).split().nextBytes(value);
+        return ByteString.copyFrom(value);
+    }
+
+    private static TxnRequest transaction(long first, long end) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (long key = first; key < first + PUTS_PER_TXN; key++) {
-            random.nextBytes(value);
+        for (long number = first; number < end; number++) {
             txn.addSuccess(
                     RequestOp.newBuilder()
                             .setRequestPut(
                                     PutRequest.newBuilder()
-                                            .setKey(
-                                                    ByteString.copyFromUtf8(
-                                                            "fill-%020d".formatted(key)))
-                                            .setValue(ByteString.copyFrom(value))));
+                                            .setKey(key(number))
+                                            .setValue(value(number))));
         }
         return txn.build();
     }

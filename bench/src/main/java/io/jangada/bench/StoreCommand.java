@@ -1,0 +1,133 @@
+package io.jangada.bench;
+
+import io.jangada.bench.ClosedLoopLoad.OperationKind;
+import io.jangada.bench.ProcessCluster.ServerProduct;
+import io.jangada.bench.StoreBench.StoreCost;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** The {@code bench store} command. */
+@Command(
+        name = "store",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Measures what a large store costs in memory, disk, restart and join time.",
+            "Three members of Jangada, with the default memory budget, and then of etcd",
+            "store values of 1 KiB; then both again with more keys. Last, puts and gets on",
+            "data that fits the cache are compared with Jangada's in-memory store."
+        })
+final class StoreCommand implements Callable<Integer> {
+
+    /** Four members with etcd's overhead, and a snapshot on its way to the fourth. */
+    private static final long DISK_BYTES_PER_KEY = 8 << 10;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            defaultValue = "500000",
+            description =
+                    "Number of keys; 0 skips the comparison with etcd (default: ${DEFAULT-VALUE}).")
+    int keys;
+
+    @Option(
+            names = "--scale",
+            paramLabel = "N",
+            defaultValue = "10",
+            description =
+                    "Repeat with this many times the keys; 1 skips that (default:"
+                            + " ${DEFAULT-VALUE}).")
+    int scale;
+
+    @Option(
+            names = "--times",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Number of restarts of each kind (default: ${DEFAULT-VALUE}).")
+    int times;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            defaultValue = "20",
+            description =
+                    "Duration of each measurement of puts and gets; 0 skips them (default:"
+                            + " ${DEFAULT-VALUE}).")
+    double seconds;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            defaultValue = "90",
+            description = "Seconds of load before those (default: ${DEFAULT-VALUE}).")
+    double warmUp;
+
+    @Mixin RunDirectory folder = new RunDirectory();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (keys < 0 || scale < 1 || times < 1) {
+            throw new IllegalArgumentException(
+                    "--keys must be at least 0, and --scale and --times at least 1; were %d, %d and %d"
+                            .formatted(keys, scale, times));
+        }
+        if (keys > 0) {
+            requireDiskSpace((long) keys * scale);
+            StoreCost small = compareWithEtcd(keys);
+            if (scale > 1) {
+                StoreCost large = compareWithEtcd((long) keys * scale);
+                System.out.println(StoreReport.growth(scale, large, small));
+            }
+        }
+        if (seconds != 0) {
+            compareWithMemory();
+        }
+        return 0;
+    }
+
+    private void requireDiskSpace(long count) throws IOException {
+        Path run = folder.create();
+        long free = Files.getFileStore(run).getUsableSpace();
+        RunDirectory.delete(run);
+        if (count > free / DISK_BYTES_PER_KEY) {
+            throw new IOException(
+                    "%d keys need %d MiB of disk, but %d MiB are free; lower --scale or choose --dir"
+                            .formatted(
+                                    count, count / ((1 << 20) / DISK_BYTES_PER_KEY), free >> 20));
+        }
+    }
+
+    private StoreCost compareWithEtcd(long count) throws IOException, InterruptedException {
+        StoreCost ours = measure(ServerProduct.JANGADA, count);
+        StoreCost etcd = measure(ServerProduct.ETCD, count);
+        System.out.println(StoreReport.againstEtcd(count, ours, etcd));
+        return ours;
+    }
+
+    private StoreCost measure(ServerProduct product, long count)
+            throws IOException, InterruptedException {
+        Path run = folder.create();
+        StoreCost cost = new StoreBench(times).run(product, count, run);
+        RunDirectory.delete(run);
+        return cost;
+    }
+
+    private void compareWithMemory() throws IOException, InterruptedException {
+        var rows =
+                List.of(
+                        new ClusterBench.BenchWorkload(OperationKind.PUT, 100, false),
+                        new ClusterBench.BenchWorkload(OperationKind.GET, 100, false));
+        Path run = folder.create();
+        var results =
+                new ClusterBench(seconds, warmUp).run(run, rows, ServerProduct.JANGADA_IN_MEMORY);
+        RunDirectory.delete(run);
+        System.out.print(StoreReport.againstMemory(results));
+    }
+}
