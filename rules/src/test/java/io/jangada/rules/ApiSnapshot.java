@@ -33,7 +33,8 @@ final class ApiSnapshot {
                     "api",
                     "client",
                     "embedded",
-                    "micrometer");
+                    "micrometer",
+                    "rocksdb");
 
     private static final ClassTransform SIGNATURES_ONLY =
             ClassTransform.dropping(element ->

@@ -27,7 +27,7 @@ final class ReleasedApiTest {
                             + "|disk\\.SimDisk)(\\$.*)?");
 
     private static final List<String> MODULES_ADDED_SINCE_RELEASE =
-            List.of("embedded", "micrometer");
+            List.of("embedded", "micrometer", "rocksdb");
 
     @TempDir private Path folder;
 
