@@ -22,23 +22,24 @@ import java.util.List;
 public final class ImportedImage implements Image {
 
     /**
-     * All of a store except the versions of its keys.
+     * All of a store except the versions of its keys and the order of their events.
      *
      * @param compactRevision -1 if the store was never compacted
      * @param full whether the quota alarm is raised
      * @param leases ordered by id, and numbered from 1
-     * @param eventOrders ordered by revision
      */
     public record State(
             long revision,
             long compactRevision,
             boolean full,
             AuthStore.State auth,
-            List<Lease> leases,
-            List<EventOrder> eventOrders) {}
+            List<Lease> leases) {}
 
     /** Supplies the uncompacted versions, ordered by key and then by revision. */
     public interface Versions extends AutoCloseable {
+        /** Returns the next order of events, by revision; null after the last. */
+        @Nullable EventOrder nextEventOrder();
+
         /** Returns null after the last version. */
         @Nullable KeyValue next();
 
@@ -48,7 +49,6 @@ public final class ImportedImage implements Image {
 
     private final State state;
     private final Versions versions;
-    private final Iterator<EventOrder> eventOrders;
     private final Iterator<Lease> leases;
     private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
     private boolean headerWritten;
@@ -58,7 +58,6 @@ public final class ImportedImage implements Image {
     public ImportedImage(State state, Versions versions) {
         this.state = state;
         this.versions = versions;
-        this.eventOrders = state.eventOrders.iterator();
         this.leases = state.leases.iterator();
     }
 
@@ -72,8 +71,9 @@ public final class ImportedImage implements Image {
     }
 
     private void writeRecord() {
-        if (eventOrders.hasNext()) {
-            writer.eventOrder(eventOrders.next());
+        EventOrder order = headerWritten ? null : versions.nextEventOrder();
+        if (order != null) {
+            writer.eventOrder(order);
         } else if (!headerWritten) {
             headerWritten = true;
             int count = state.leases.size();

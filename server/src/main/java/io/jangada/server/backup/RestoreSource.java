@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
 /** A verified file from which a member can be restored: a backup, or a snapshot of etcd. */
-public interface RestoreSource {
+public interface RestoreSource extends AutoCloseable {
     Path file();
 
     /** The size of the file. */
@@ -34,4 +34,8 @@ public interface RestoreSource {
      * @param onProgress receives a number that rises to about {@link #bytes}
      */
     Image openSnapshot(LongConsumer onProgress) throws IOException;
+
+    /** Frees the temporary files that reading the file needed. */
+    @Override
+    default void close() {}
 }

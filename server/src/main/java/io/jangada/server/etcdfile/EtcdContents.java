@@ -12,19 +12,20 @@ import io.jangada.server.bbolt.BboltReader.Entry;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.DoubleConsumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /** What one pass over etcd's buckets finds: everything except the values of the keys. */
-final class EtcdContents {
+final class EtcdContents implements AutoCloseable {
     private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}\\.[0-9]{1,4}\\.[0-9]{1,4}");
 
     /** etcd creates these at its first start. Without one, its data would be lost unnoticed. */
@@ -39,8 +40,10 @@ final class EtcdContents {
 
     private final BboltReader reader;
     private final EtcdKeyIndex keys;
+    private final EtcdKeyIndex.Totals totals;
     private final EtcdAuthDecoder auth = new EtcdAuthDecoder();
-    private final SortedMap<Long, io.jangada.api.internal.leasepb.Lease> leases = new TreeMap<>();
+    private final NavigableMap<Long, io.jangada.api.internal.leasepb.Lease> leases =
+            new TreeMap<>();
     private final Set<AlarmType> alarms = EnumSet.noneOf(AlarmType.class);
     private final List<String> missingBuckets = new ArrayList<>(REQUIRED_BUCKETS);
     private final CRC32C hash = new CRC32C();
@@ -53,13 +56,31 @@ final class EtcdContents {
     /**
      * Reads and checks all buckets.
      *
-     * @param onProgress receives the number of bytes in the records so far
+     * @param sortMemoryBytes the heap for sorting the keys; the rest goes to {@code
+     *     temporaryDirectory}
+     * @param onProgress receives the share that is done, from 0 to 1
      */
-    EtcdContents(BboltReader reader, LongConsumer onProgress) throws IOException {
+    EtcdContents(
+            BboltReader reader,
+            Path temporaryDirectory,
+            long sortMemoryBytes,
+            DoubleConsumer onProgress)
+            throws IOException {
         this.reader = reader;
         // The keys come first in the file, but the compact revision says which of them count.
         reader.scan(EtcdSchema.META_BUCKET::equals, (_, entry) -> decode(entry, this::addMeta));
-        this.keys = new EtcdKeyIndex(compactRevision);
+        this.keys = new EtcdKeyIndex(compactRevision, temporaryDirectory, sortMemoryBytes);
+        try {
+            scanBuckets(done -> onProgress.accept(done / 2));
+            this.totals =
+                    keys.finish(reader, this::hasLease, done -> onProgress.accept((1 + done) / 2));
+        } catch (IOException | RuntimeException failed) {
+            keys.close();
+            throw failed;
+        }
+    }
+
+    private void scanBuckets(DoubleConsumer onProgress) throws IOException {
         reader.scan(
                 _ -> true,
                 new BboltReader.Visitor() {
@@ -76,10 +97,9 @@ final class EtcdContents {
                         decode(entry, _ -> add(bucket, entry));
                         records++;
                         recordBytes += entry.key().limit() + entry.value().limit();
-                        onProgress.accept(recordBytes);
+                        onProgress.accept((double) recordBytes / reader.fileBytes());
                     }
                 });
-        keys.endRevision();
         if (!missingBuckets.isEmpty()) {
             throw reader.damaged(
                     0,
@@ -148,8 +168,7 @@ final class EtcdContents {
                 compactRevision,
                 hasAlarm(AlarmType.NOSPACE),
                 auth.state(),
-                granted,
-                keys.eventOrders());
+                granted);
     }
 
     private long remainingSeconds(io.jangada.api.internal.leasepb.Lease lease, long ttl) {
@@ -170,9 +189,13 @@ final class EtcdContents {
         return keys;
     }
 
-    /** Whether a key names a lease that does not exist. etcd keeps such a key forever. */
-    boolean hasMissingLease(EtcdKeyIndex.History key) {
-        return key.newest.lease() != 0 && !leases.containsKey(key.newest.lease());
+    EtcdKeyIndex.Totals totals() {
+        return totals;
+    }
+
+    /** A key may name a lease that does not exist. etcd keeps such a key forever. */
+    boolean hasLease(long id) {
+        return leases.containsKey(id);
     }
 
     boolean hasAlarm(AlarmType type) {
@@ -192,5 +215,10 @@ final class EtcdContents {
     /** Empty before etcd 3.6. */
     String storageVersion() {
         return storageVersion;
+    }
+
+    @Override
+    public void close() {
+        keys.close();
     }
 }

@@ -2,77 +2,76 @@ package io.jangada.server.etcdfile;
 
 import static io.jangada.server.etcdfile.EtcdRecords.check;
 
-import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
+import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.bbolt.BboltReader.Entry;
+import io.jangada.server.bbolt.DamagedFileException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.nio.file.Path;
+import java.util.function.DoubleConsumer;
+import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 
 /**
  * Sorts etcd's {@code key} bucket, which is in revision order, into the key order of a store
- * snapshot. It holds each key and the file offset of each uncompacted version, but no value.
+ * snapshot. It holds the key and the file offset of each version, but no value, and spills them to
+ * temporary files.
  *
- * <p>It applies the rules of {@link io.jangada.kv.Assembly} as the records arrive, so that an error
- * has an offset and comes before anything is written. A violation causes an {@link
- * IllegalArgumentException}.
+ * <p>It applies the rules of {@link io.jangada.kv.Assembly}, so that an error has an offset and
+ * comes before anything is written.
  */
-final class EtcdKeyIndex {
+final class EtcdKeyIndex implements AutoCloseable {
     /** The same limit as that of {@code --bump-revision}. */
     static final long REVISION_MAX = Long.MAX_VALUE / 2;
+
+    /** What a version or a lease counts against the quota, beyond its key and value. */
+    static final long QUOTA_OVERHEAD_BYTES = 256;
 
     private static final long FIRST_WRITE_REVISION = 2;
 
     /**
-     * Where the record of a version is.
+     * The figures of the keys.
      *
-     * @param checksum the CRC32C of the record, to notice a change before it is read again
+     * @param keys the number of live keys
+     * @param detachedKeys how many of them name a lease that does not exist
+     * @param liveBytes what their newest versions count against the quota
+     * @param historyBytes what all uncompacted versions count against the quota
      */
-    record Location(long revision, boolean tombstone, long offset, int bytes, int checksum) {}
-
-    /** The uncompacted versions of one key. */
-    static final class History {
-        final List<Location> locations = new ArrayList<>(1);
-
-        /** The last version, without its value. */
-        KeyValue newest;
-
-        /** The size of the last value, and that of all values. */
-        int newestValueBytes;
-
-        long valueBytes;
-
-        private History(KeyValue first) {
-            newest = first;
-        }
-    }
+    record Totals(long keys, long detachedKeys, long liveBytes, long historyBytes) {}
 
     private final long compactRevision;
-    private final SortedMap<Key, History> histories = new TreeMap<>();
-    private final List<EventOrder> eventOrders = new ArrayList<>();
-
-    /** The versions of the current revision, without their values. */
-    private final List<KeyValue> events = new ArrayList<>();
+    private final ExternalSorter versions;
+    private final EventOrderIndex eventOrders;
+    private long versionCount;
 
     private RevisionKey last = new RevisionKey(0, 0, false);
+    private Key lastKey = Key.EMPTY;
     private boolean hasBumpMarker;
 
+    /** No revision outside this range has events that are not in key order. */
+    private long firstReordered = Long.MAX_VALUE;
+
+    private long lastReordered;
+
     /**
-     * @param compactRevision -1 if there was no compaction. Records that it discards are dropped,
-     *     which completes a compaction that etcd had not finished.
+     * @param compactRevision -1 if there was no compaction
+     * @param memoryBytes the heap for sorting
      */
-    EtcdKeyIndex(long compactRevision) {
+    EtcdKeyIndex(long compactRevision, Path temporaryDirectory, long memoryBytes) {
         this.compactRevision = compactRevision;
+        this.versions =
+                new ExternalSorter(IndexedVersion.ORDER, temporaryDirectory, memoryBytes / 2);
+        this.eventOrders = new EventOrderIndex(temporaryDirectory, memoryBytes / 2);
     }
 
+    /**
+     * @throws IllegalArgumentException if the record is invalid
+     */
     void add(Entry entry) {
         RevisionKey at = RevisionKey.decode(entry.key());
         advanceTo(at);
@@ -84,34 +83,21 @@ final class EtcdKeyIndex {
         io.jangada.api.mvccpb.KeyValue stored = parse(entry.value());
         Key key = EtcdRecords.key(stored.getKey());
         check(!key.isEmpty(), "a version has an empty key");
-        History history = histories.get(key);
-        KeyValue version = withoutValue(history == null ? key : history.newest.key(), at, stored);
-        if (at.revision() > compactRevision) {
-            checkFollows(history == null ? null : history.newest, version);
-        } else {
-            histories.remove(key);
-            history = null;
-            if (at.tombstone() && at.revision() < compactRevision) {
-                return;
-            }
+        if (key.compareTo(lastKey) < 0 && at.revision() >= compactRevision) {
+            firstReordered = Math.min(firstReordered, at.revision());
+            lastReordered = at.revision();
         }
-        if (history == null) {
-            history = new History(version);
-            histories.put(version.key(), history);
-        }
-        history.newest = version;
-        history.newestValueBytes = at.tombstone() ? 0 : stored.getValue().size();
-        history.valueBytes += history.newestValueBytes;
-        history.locations.add(
-                new Location(
-                        at.revision(),
-                        at.tombstone(),
-                        entry.valueOffset(),
-                        entry.value().limit(),
-                        checksum(entry.value())));
-        if (at.revision() >= compactRevision) {
-            events.add(version);
-        }
+        lastKey = key;
+        versionCount++;
+        versions.add(
+                new IndexedVersion(
+                                withoutValue(key, at, stored),
+                                at.position(),
+                                at.tombstone() ? 0 : stored.getValue().size(),
+                                entry.valueOffset(),
+                                entry.value().limit(),
+                                checksum(entry.value()))
+                        .encode());
     }
 
     /** After the compact revision, neither a revision nor a position within one may be missing. */
@@ -130,27 +116,49 @@ final class EtcdKeyIndex {
                             .formatted(at.revision(), at.position()));
         }
         if (!sameRevision) {
-            endRevision();
+            lastKey = Key.EMPTY;
         }
         last = at;
     }
 
-    /** Must also be called after the last record. */
-    void endRevision() {
-        if (last.revision() == compactRevision) {
-            events.removeIf(this::isReplaced);
+    /**
+     * Checks the history of each key. Call it once, after the last record.
+     *
+     * @param leaseExists says whether a lease ID was granted
+     * @param onProgress receives the share that is done, from 0 to 1
+     */
+    Totals finish(BboltReader reader, LongPredicate leaseExists, DoubleConsumer onProgress)
+            throws DamagedFileException {
+        long keys = 0;
+        long detachedKeys = 0;
+        long liveBytes = 0;
+        long historyBytes = 0;
+        long retainedCount = 0;
+        KeyValue previous = null;
+        RetainedVersions retained = retainedVersions();
+        for (IndexedVersion next = retained.next(); next != null; next = retained.next()) {
+            KeyValue version = next.version();
+            if (next.revision() > compactRevision && !follows(previous, version)) {
+                throw reader.damaged(
+                        next.offset(),
+                        "a change in revision %d does not follow from the previous version of its key"
+                                .formatted(next.revision()));
+            }
+            if (next.revision() >= firstReordered && next.revision() <= lastReordered) {
+                eventOrders.add(next);
+            }
+            long bytes = QUOTA_OVERHEAD_BYTES + next.key().size() + next.valueBytes();
+            historyBytes += bytes;
+            if (retained.isNewest() && !version.isTombstone()) {
+                keys++;
+                liveBytes += bytes;
+                detachedKeys += version.lease() == 0 || leaseExists.test(version.lease()) ? 0 : 1;
+            }
+            previous = retained.isNewest() ? null : version;
+            onProgress.accept((double) ++retainedCount / versionCount);
         }
-        EventOrder order = EventOrder.of(events);
-        if (order != null) {
-            eventOrders.add(order);
-        }
-        events.clear();
-    }
-
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isReplaced(KeyValue version) {
-        History history = histories.get(version.key());
-        return history == null || history.newest != version;
+        versionCount = retainedCount;
+        return new Totals(keys, detachedKeys, liveBytes, historyBytes);
     }
 
     private KeyValue withoutValue(Key key, RevisionKey at, io.jangada.api.mvccpb.KeyValue stored) {
@@ -172,18 +180,12 @@ final class EtcdKeyIndex {
         return new KeyValue(key, created, revision, version, Value.EMPTY, stored.getLease());
     }
 
-    private static void checkFollows(@Nullable KeyValue previous, KeyValue version) {
-        boolean follows =
-                (previous == null || previous.isTombstone())
-                        ? version.version() == 1
-                        : version.isTombstone()
-                                || (version.version() == previous.version() + 1
-                                        && version.createRevision() == previous.createRevision());
-        if (!follows) {
-            throw new IllegalArgumentException(
-                    "a change in revision %d does not follow from the previous version of its key"
-                            .formatted(version.modRevision()));
-        }
+    private static boolean follows(@Nullable KeyValue previous, KeyValue version) {
+        return (previous == null || previous.isTombstone())
+                ? version.version() == 1
+                : version.isTombstone()
+                        || (version.version() == previous.version() + 1
+                                && version.createRevision() == previous.createRevision());
     }
 
     static io.jangada.api.mvccpb.KeyValue parse(ByteBuffer record) {
@@ -210,11 +212,23 @@ final class EtcdKeyIndex {
         return hasBumpMarker;
     }
 
-    SortedMap<Key, History> histories() {
-        return histories;
+    RetainedVersions retainedVersions() {
+        return new RetainedVersions(versions.iterator(), compactRevision);
     }
 
-    List<EventOrder> eventOrders() {
-        return eventOrders;
+    /** The number of uncompacted versions; valid after {@link #finish}. */
+    long versionCount() {
+        return versionCount;
+    }
+
+    /** Valid after {@link #finish}. */
+    EventOrderIndex.Cursor eventOrders() {
+        return eventOrders.cursor();
+    }
+
+    @Override
+    public void close() {
+        versions.close();
+        eventOrders.close();
     }
 }

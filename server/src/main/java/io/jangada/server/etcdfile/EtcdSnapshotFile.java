@@ -9,27 +9,28 @@ import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.bbolt.DamagedFileException;
 import io.jangada.server.etcd.state.Version;
-import io.jangada.server.etcdfile.EtcdKeyIndex.History;
+import io.jangada.server.log.ExceptionMessages;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
  * A snapshot of etcd 3.4 to 3.6, or the file {@code member/snap/db} of its data directory, that was
- * read to its end and verified. The keys are in memory, and the values stay in the file.
+ * read to its end and verified. The values stay in the file, and an index of the keys takes
+ * temporary disk space until this is closed.
  */
 public final class EtcdSnapshotFile implements RestoreSource {
     /** The first cluster version whose snapshots keep the order of the events in a revision. */
     private static final int CLUSTER_VERSION = 2;
 
-    /** What a version or a lease counts against the quota, beyond its key and value. */
-    private static final long QUOTA_OVERHEAD_BYTES = 256;
+    /** The keys are sorted in an eighth of the heap, or this much if that is less. */
+    private static final long SORT_MEMORY_BYTES_MAX = 32 << 20;
 
     private static final int HASH_CHUNK_BYTES = 1 << 16;
 
@@ -49,36 +50,79 @@ public final class EtcdSnapshotFile implements RestoreSource {
     private final ImportedImage.State state;
 
     private EtcdSnapshotFile(
-            Path file, BboltReader reader, HashCheck hashCheck, LongConsumer onProgress)
+            Path file,
+            BboltReader reader,
+            HashCheck hashCheck,
+            Path temporaryDirectory,
+            long sortMemoryBytes,
+            LongConsumer onProgress)
             throws IOException {
         this.file = file;
         this.fileBytes = reader.fileBytes();
         this.databaseBytes = reader.databaseBytes();
         this.hasCorruptMetaPage = reader.hasCorruptMetaPage();
-        long half = fileBytes / 2;
-        this.sha256 = digest(file, reader, hashCheck, done -> onProgress.accept(done / 2));
-        this.contents = new EtcdContents(reader, done -> onProgress.accept(half + done / 2));
+        long third = fileBytes / 3;
+        this.sha256 = digest(file, reader, hashCheck, done -> onProgress.accept(done / 3));
+        this.contents =
+                new EtcdContents(
+                        reader,
+                        temporaryDirectory,
+                        sortMemoryBytes,
+                        done -> onProgress.accept(third + (long) (2 * third * done)));
         this.state = contents.state();
     }
 
     /**
-     * Reads and verifies all of {@code file}.
+     * Reads and verifies all of {@code file}. The caller must close the result.
      *
+     * @param temporaryDirectory where the keys are sorted if they do not fit into memory
      * @param onProgress receives a number that rises to at most the size of the file
      * @throws IOException if the file is invalid; the message gives the file, the offset and what
      *     to do
      */
+    public static EtcdSnapshotFile read(
+            Path file, HashCheck hashCheck, Path temporaryDirectory, LongConsumer onProgress)
+            throws IOException {
+        long memoryBytes = Math.min(SORT_MEMORY_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
+        return read(file, hashCheck, temporaryDirectory, memoryBytes, onProgress);
+    }
+
+    /** Reads {@code file}, and sorts its keys in the JVM's temporary directory. */
     public static EtcdSnapshotFile read(Path file, HashCheck hashCheck, LongConsumer onProgress)
             throws IOException {
+        return read(file, hashCheck, Path.of(System.getProperty("java.io.tmpdir")), onProgress);
+    }
+
+    static EtcdSnapshotFile read(
+            Path file,
+            HashCheck hashCheck,
+            Path temporaryDirectory,
+            long sortMemoryBytes,
+            LongConsumer onProgress)
+            throws IOException {
         try (BboltReader reader = BboltReader.open(file)) {
+            EtcdSnapshotFile snapshot;
             try {
-                EtcdSnapshotFile snapshot =
-                        new EtcdSnapshotFile(file, reader, hashCheck, onProgress);
-                checkUnchanged(file, reader);
-                return snapshot;
+                snapshot =
+                        new EtcdSnapshotFile(
+                                file,
+                                reader,
+                                hashCheck,
+                                temporaryDirectory,
+                                sortMemoryBytes,
+                                onProgress);
             } catch (DamagedFileException damaged) {
                 checkUnchanged(file, reader); // Pages that etcd is rewriting look damaged.
                 throw damaged;
+            } catch (UncheckedIOException unsorted) {
+                throw new IOException(ExceptionMessages.describe(unsorted), unsorted);
+            }
+            try {
+                checkUnchanged(file, reader);
+                return snapshot;
+            } catch (IOException changed) {
+                snapshot.close();
+                throw changed;
             }
         }
     }
@@ -146,7 +190,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
 
     @Override
     public long keys() {
-        return histories().stream().filter(key -> !key.newest.isTombstone()).count();
+        return contents.totals().keys();
     }
 
     @Override
@@ -189,16 +233,9 @@ public final class EtcdSnapshotFile implements RestoreSource {
      * @param withHistory false for a store that is compacted after its last revision
      */
     public long storeBytes(boolean withHistory) {
-        long bytes = QUOTA_OVERHEAD_BYTES * state.leases().size();
-        for (History key : histories()) {
-            long perVersion = QUOTA_OVERHEAD_BYTES + key.newest.key().size();
-            if (withHistory) {
-                bytes += perVersion * key.locations.size() + key.valueBytes;
-            } else if (!key.newest.isTombstone()) {
-                bytes += perVersion + key.newestValueBytes;
-            }
-        }
-        return bytes;
+        EtcdKeyIndex.Totals totals = contents.totals();
+        return EtcdKeyIndex.QUOTA_OVERHEAD_BYTES * state.leases().size()
+                + (withHistory ? totals.historyBytes() : totals.liveBytes());
     }
 
     /** What the operator must know before relying on the restored data; one sentence each. */
@@ -231,7 +268,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
                     "etcd had raised the NOSPACE alarm; it stays raised until the store is below"
                             + " 90% of the quota");
         }
-        long detached = histories().stream().filter(contents::hasMissingLease).count();
+        long detached = contents.totals().detachedKeys();
         if (detached > 0) {
             warnings.add(
                     "keys whose lease does not exist are restored without a lease; there are "
@@ -240,13 +277,13 @@ public final class EtcdSnapshotFile implements RestoreSource {
         return warnings;
     }
 
-    private Collection<History> histories() {
-        return contents.keys().histories().values();
+    @Override
+    public Image openSnapshot(LongConsumer onProgress) throws IOException {
+        return new ImportedImage(state, new EtcdVersionReader(file, contents, onProgress));
     }
 
     @Override
-    public Image openSnapshot(LongConsumer onProgress) throws IOException {
-        return new ImportedImage(
-                state, new EtcdVersionReader(BboltReader.open(file), contents, onProgress));
+    public void close() {
+        contents.close();
     }
 }

@@ -1,19 +1,17 @@
 package io.jangada.server.etcdfile;
 
 import io.jangada.database.ImportedImage;
+import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
 import io.jangada.server.bbolt.BboltReader;
-import io.jangada.server.etcdfile.EtcdKeyIndex.History;
-import io.jangada.server.etcdfile.EtcdKeyIndex.Location;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.Iterator;
+import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
 /** Reads the versions that an {@link EtcdKeyIndex} points to, one at a time and in key order. */
@@ -21,53 +19,51 @@ final class EtcdVersionReader implements ImportedImage.Versions {
     private final BboltReader reader;
     private final EtcdContents contents;
     private final LongConsumer onProgress;
-    private final Iterator<History> histories;
-    private final long versions;
-    private @Nullable History history;
-
-    /** The index of the next version in {@link #history}. */
-    private int position;
-
+    private final EventOrderIndex.Cursor eventOrders;
+    private final RetainedVersions versions;
     private long versionsRead;
 
     /**
      * @param onProgress receives a number that rises to the size of the file
      */
-    EtcdVersionReader(BboltReader reader, EtcdContents contents, LongConsumer onProgress) {
-        Collection<History> all = contents.keys().histories().values();
-        this.reader = reader;
+    EtcdVersionReader(Path file, EtcdContents contents, LongConsumer onProgress)
+            throws IOException {
         this.contents = contents;
         this.onProgress = onProgress;
-        this.histories = all.iterator();
-        this.versions = all.stream().mapToLong(key -> key.locations.size()).sum();
+        this.eventOrders = contents.keys().eventOrders();
+        this.versions = contents.keys().retainedVersions();
+        this.reader = BboltReader.open(file);
+    }
+
+    @Override
+    public @Nullable EventOrder nextEventOrder() {
+        return eventOrders.next();
     }
 
     @Override
     public @Nullable KeyValue next() {
-        if (history == null || position == history.locations.size()) {
-            if (!histories.hasNext()) {
-                return null;
-            }
-            history = histories.next();
-            position = 0;
+        IndexedVersion location = versions.next();
+        if (location == null) {
+            return null;
         }
-        Location location = history.locations.get(position++);
-        onProgress.accept((long) ((double) ++versionsRead / versions * reader.fileBytes()));
-        if (location.tombstone()) {
-            return KeyValue.tombstone(history.newest.key(), location.revision());
+        double done = (double) ++versionsRead / contents.keys().versionCount();
+        onProgress.accept((long) (done * reader.fileBytes()));
+        KeyValue version = location.version();
+        if (version.isTombstone()) {
+            return version;
         }
         io.jangada.api.mvccpb.KeyValue stored = EtcdKeyIndex.parse(read(location));
-        boolean detach = position == history.locations.size() && contents.hasMissingLease(history);
+        boolean detach = versions.isNewest() && !contents.hasLease(version.lease());
         return new KeyValue(
-                history.newest.key(),
-                stored.getCreateRevision(),
-                stored.getModRevision(),
-                stored.getVersion(),
+                version.key(),
+                version.createRevision(),
+                version.modRevision(),
+                version.version(),
                 Value.copyOf(stored.getValue().asReadOnlyByteBuffer()),
-                detach ? 0 : stored.getLease());
+                detach ? 0 : version.lease());
     }
 
-    private ByteBuffer read(Location location) {
+    private ByteBuffer read(IndexedVersion location) {
         try {
             ByteBuffer record = reader.read(location.offset(), location.bytes());
             if (EtcdKeyIndex.checksum(record) != location.checksum()) {

@@ -116,7 +116,10 @@ final class EtcdSnapshotWriterTest {
         }
     }
 
-    /** The store changes, and is compacted, between the layout of the file and its contents. */
+    /**
+     * The store changes, and is compacted, between the layout of the file and its contents. For
+     * every other seed, the keys do not fit into the memory for sorting.
+     */
     @Test
     void randomStoresComeBackAsTheSameSnapshot() throws IOException {
         for (int seed = 0; seed < 150; seed++) {
@@ -128,9 +131,18 @@ final class EtcdSnapshotWriterTest {
                 BboltWriter bbolt =
                         EtcdSnapshotWriter.database(snapshot.contents(), snapshot.auth(), 0);
                 applyRandomCommands(random);
-                assertThat(joined(read(write(bbolt)).openSnapshot(_ -> {})))
-                        .as("seed %d", seed)
-                        .isEqualTo(expected);
+                long sortMemoryBytes = seed % 2 == 0 ? 1 << 20 : 600;
+                try (EtcdSnapshotFile file =
+                        EtcdSnapshotFile.read(
+                                write(bbolt),
+                                HashCheck.REQUIRED,
+                                folder,
+                                sortMemoryBytes,
+                                _ -> {})) {
+                    assertThat(joined(file.openSnapshot(_ -> {})))
+                            .as("seed %d", seed)
+                            .isEqualTo(expected);
+                }
             }
         }
     }
