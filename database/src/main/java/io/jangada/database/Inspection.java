@@ -1,7 +1,6 @@
 package io.jangada.database;
 
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -22,8 +21,9 @@ public final class Inspection {
     private long compactRevision;
     private long keys;
     private int clusterVersion = ClusterVersion.INITIAL;
-    private boolean live;
-    private @Nullable Key key;
+    private final StoreSize withHistory = new StoreSize();
+    private final StoreSize withoutHistory = new StoreSize();
+    private @Nullable KeyValue last;
 
     private final StoreSnapshotReader reader =
             new StoreSnapshotReader(
@@ -40,6 +40,8 @@ public final class Inspection {
                         public void header(StoreSnapshotHeader header) {
                             revision = header.revision();
                             compactRevision = header.compactRevision();
+                            withHistory.addLeases(header.leases());
+                            withoutHistory.addLeases(header.leases());
                         }
 
                         @Override
@@ -47,17 +49,23 @@ public final class Inspection {
 
                         @Override
                         public void version(KeyValue version) {
-                            if (key == null || !version.key().equals(key)) {
-                                countKeyIfLive();
-                                key = version.key();
-                            }
-                            live = !version.isTombstone();
+                            advanceTo(version);
                         }
                     });
 
-    private void countKeyIfLive() {
-        keys += live ? 1 : 0;
-        live = false;
+    /** Counts the last version, now that the next one shows whether it is the newest of its key. */
+    private void advanceTo(@Nullable KeyValue next) {
+        KeyValue version = last;
+        last = next;
+        if (version == null) {
+            return;
+        }
+        boolean newest = next == null || !next.key().equals(version.key());
+        withHistory.addVersion(version.key().size(), version.value().size(), newest);
+        if (newest && !version.isTombstone()) {
+            keys++;
+            withoutHistory.addVersion(version.key().size(), version.value().size(), true);
+        }
     }
 
     /**
@@ -76,7 +84,7 @@ public final class Inspection {
      */
     public void end() {
         reader.end();
-        countKeyIfLive();
+        advanceTo(null);
     }
 
     /** The store's revision when the snapshot was taken. */
@@ -97,5 +105,14 @@ public final class Inspection {
     /** The number of keys that exist at {@link #revision}; valid after {@link #end}. */
     public long keys() {
         return keys;
+    }
+
+    /**
+     * The size of the store; valid after {@link #end}.
+     *
+     * @param history false for the store after a {@link RaisedImage} has discarded its history
+     */
+    public StoreSize size(boolean history) {
+        return history ? withHistory : withoutHistory;
     }
 }

@@ -47,6 +47,8 @@ final class SnapshotCommandTest {
     private static final int KEYS = 20;
 
     @TempDir private static Path shared;
+
+    /** From cluster version 1, like every backup of 0.4.0. */
     private static Path backup = Path.of("");
 
     /** The revision of the last put. */
@@ -60,7 +62,7 @@ final class SnapshotCommandTest {
     static void save() throws Exception {
         backup = shared.resolve("backup.db");
         try (TestMember member =
-                TestMember.start(shared.resolve("data"), "--backup-format=jangada")) {
+                TestMember.start(shared.resolve("data"), "--max-cluster-version=1")) {
             for (int i = 0; i < KEYS; i++) {
                 put(member, "k" + i);
             }
@@ -245,6 +247,8 @@ final class SnapshotCommandTest {
             assertThat(all.getHeader().getRevision()).isEqualTo(revision);
             assertThat(all.getCount()).isEqualTo(KEYS);
             assertThat(all.getKvs(0).getVersion()).isEqualTo(2);
+            assertThat(member.replica().store().bytes())
+                    .isEqualTo(BackupFile.read(backup, true, _ -> {}).storeSize(true).quotaBytes());
             assertThat(range(member, revision - 1).getKvs(0).getVersion()).isOne();
             assertThat(put(member, "more")).isEqualTo(revision + 1);
             assertThat(list(member).getMembersList())
@@ -261,6 +265,37 @@ final class SnapshotCommandTest {
     }
 
     @Test
+    void restoreRaisesTheClusterVersionUnlessItIsHeld() throws Exception {
+        int port = FreePorts.free();
+        assertThat(restore(backup, "raised", port).out())
+                .contains("starts at cluster version 2", "restore with --max-cluster-version 1");
+        assertThat(restore(backup, "held", port, "--max-cluster-version=1").out())
+                .doesNotContain("cluster version");
+        long raisedId;
+        try (TestMember member = start("raised", port, "--max-cluster-version=1")) {
+            assertThat(member.replica().clusterVersion()).isEqualTo(2);
+            raisedId = list(member).getHeader().getClusterId();
+        }
+        try (TestMember member = start("held", port, "--max-cluster-version=1")) {
+            assertThat(member.replica().clusterVersion()).isOne();
+            assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
+            assertThat(list(member).getHeader().getClusterId())
+                    .as("members that start at different versions must not form one cluster")
+                    .isNotEqualTo(raisedId);
+        }
+    }
+
+    @Test
+    void refusesClusterVersionThatCannotHoldTheBackup() {
+        Path etcd = Path.of("src/test/resources/etcd/etcd-3.6.14.db");
+        assertThat(restore(etcd, "a", 1, "--max-cluster-version=1").err())
+                .contains(etcd + " needs cluster version 2, but --max-cluster-version is 1");
+        assertThat(restore(backup, "a", 1, "--max-cluster-version=3").err())
+                .contains("--max-cluster-version must be from 1 to 2, was 3");
+        assertThat(folder.resolve("a")).doesNotExist();
+    }
+
+    @Test
     void bumpedRevisionIsCompacted() throws Exception {
         int port = FreePorts.free();
         CommandResult result =
@@ -272,6 +307,9 @@ final class SnapshotCommandTest {
             assertThat(all.getHeader().getRevision()).isEqualTo(bumped);
             assertThat(all.getCount()).isEqualTo(KEYS);
             assertThat(range(member, bumped).getCount()).isEqualTo(KEYS);
+            assertThat(member.replica().store().bytes())
+                    .isEqualTo(
+                            BackupFile.read(backup, true, _ -> {}).storeSize(false).quotaBytes());
             for (long old : new long[] {1, revision, bumped - 1}) {
                 TestMember.assertRejected(
                         () -> range(member, old),

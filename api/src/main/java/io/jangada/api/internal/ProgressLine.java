@@ -17,19 +17,40 @@ import java.util.function.Supplier;
 public final class ProgressLine implements AutoCloseable {
     private static final long INITIAL_DELAY_NANOS = 1_000_000_000L;
     private static final long UPDATE_INTERVAL_NANOS = 200_000_000L;
+    private static final long LOG_INTERVAL_NANOS = 30_000_000_000L;
     private static final String ERASE_LINE = "\r\033[K";
 
     private final LongSupplier nanoTime;
     private final Consumer<String> terminal;
+    private final boolean overwrites;
     private long nextUpdateNanos;
     private long bytesRead;
     private boolean visible;
 
     /** Creates a progress line that writes its text and control sequences to {@code terminal}. */
     public ProgressLine(LongSupplier nanoTime, Consumer<String> terminal) {
+        this(nanoTime, terminal, true);
+    }
+
+    private ProgressLine(LongSupplier nanoTime, Consumer<String> terminal, boolean overwrites) {
         this.nanoTime = nanoTime;
         this.terminal = terminal;
-        this.nextUpdateNanos = nanoTime.getAsLong() + INITIAL_DELAY_NANOS;
+        this.overwrites = overwrites;
+        this.nextUpdateNanos =
+                nanoTime.getAsLong() + (overwrites ? INITIAL_DELAY_NANOS : LOG_INTERVAL_NANOS);
+    }
+
+    /**
+     * Returns a progress line on standard error. If that is not a terminal, it prints a whole line
+     * every 30 seconds instead, so that a job's log shows that the command is alive.
+     */
+    @SuppressWarnings("SystemOut")
+    public static ProgressLine onStderr() {
+        return isStderrTerminal() ? onTerminal() : inLog(System::nanoTime, System.err::print);
+    }
+
+    static ProgressLine inLog(LongSupplier nanoTime, Consumer<String> log) {
+        return new ProgressLine(nanoTime, log, false);
     }
 
     /** Returns a progress line on standard error. It prints nothing unless that is a terminal. */
@@ -61,15 +82,15 @@ public final class ProgressLine implements AutoCloseable {
 
     /** Shows {@code text} at once. Use it for a wait of unknown length. */
     public void show(String text) {
-        visible = true;
-        terminal.accept(ERASE_LINE + text);
+        visible = overwrites;
+        terminal.accept(overwrites ? ERASE_LINE + text : text + "\n");
     }
 
     /** Shows the text if an update is due; otherwise does not compute it. */
     public void update(Supplier<String> text) {
         long now = nanoTime.getAsLong();
         if (now - nextUpdateNanos >= 0) {
-            nextUpdateNanos = now + UPDATE_INTERVAL_NANOS;
+            nextUpdateNanos = now + (overwrites ? UPDATE_INTERVAL_NANOS : LOG_INTERVAL_NANOS);
             show(text.get());
         }
     }

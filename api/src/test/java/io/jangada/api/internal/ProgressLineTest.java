@@ -41,6 +41,18 @@ final class ProgressLineTest {
     }
 
     @Test
+    void writesAWholeLineToALogEveryThirtySeconds() {
+        try (ProgressLine log = ProgressLine.inLog(() -> nowNanos, written::add)) {
+            LongConsumer progress = log.percentage("restoring x", 100);
+            for (int second = 0; second < 70; second++) {
+                nowNanos = second * 1_000_000_000L;
+                progress.accept(second);
+            }
+        }
+        assertThat(written).containsExactly("restoring x: 30%\n", "restoring x: 60%\n");
+    }
+
+    @Test
     void sumsBytesReadAcrossFiles() {
         line.addBytesRead("a", 3 << 20);
         nowNanos = 1_500_000_000L;

@@ -1,6 +1,7 @@
 package io.jangada.server.backup;
 
 import io.jangada.database.Inspection;
+import io.jangada.database.StoreSize;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 
@@ -23,8 +24,10 @@ import java.util.function.LongConsumer;
  * @param bytes the size of the file
  * @param hash the CRC32C of the store's snapshot; equal stores have equal hashes
  * @param sha256 the SHA-256 of everything before the trailing hash, in hexadecimal
+ * @param inspection what reading the store's snapshot found
  */
-public record BackupFile(Path file, BackupHeader header, long bytes, int hash, String sha256)
+public record BackupFile(
+        Path file, BackupHeader header, long bytes, int hash, String sha256, Inspection inspection)
         implements RestoreSource {
 
     /**
@@ -54,7 +57,12 @@ public record BackupFile(Path file, BackupHeader header, long bytes, int hash, S
                 reader.verifyHash(sha256);
             }
             return new BackupFile(
-                    file, header, Files.size(file), hash, HexFormat.of().formatHex(sha256));
+                    file,
+                    header,
+                    Files.size(file),
+                    hash,
+                    HexFormat.of().formatHex(sha256),
+                    inspection);
         }
     }
 
@@ -66,6 +74,19 @@ public record BackupFile(Path file, BackupHeader header, long bytes, int hash, S
         try (InputStream input = Files.newInputStream(file)) {
             ByteBuffer head = ByteBuffer.wrap(input.readNBytes(Long.BYTES));
             return head.remaining() == Long.BYTES && head.getLong() == BackupHeader.MAGIC;
+        }
+    }
+
+    /**
+     * Returns the size of the store's snapshot from the header alone. Returns 0 if {@code file} has
+     * no valid header or another length than that states; {@link #read} reports why.
+     */
+    public static long statedSnapshotBytes(Path file) {
+        try (BackupReader reader = BackupReader.open(file, Sha256.newDigest())) {
+            reader.checkLength(false);
+            return reader.header().snapshotBytes();
+        } catch (IOException invalid) {
+            return 0;
         }
     }
 
@@ -114,6 +135,11 @@ public record BackupFile(Path file, BackupHeader header, long bytes, int hash, S
     @Override
     public long keys() {
         return header.keys();
+    }
+
+    @Override
+    public StoreSize storeSize(boolean withHistory) {
+        return inspection.size(withHistory);
     }
 
     @Override

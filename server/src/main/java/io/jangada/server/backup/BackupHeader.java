@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
  * @param snapshotBytes the size of the store's snapshot
  * @param index the last entry of that cluster's log that the snapshot covers
  * @param version the storage version, in etcd's numbering
- * @param clusterVersion the version of that cluster, which a restored one starts at
+ * @param clusterVersion the version of that cluster, below which no restored one can start
  */
 public record BackupHeader(
         long clusterId,

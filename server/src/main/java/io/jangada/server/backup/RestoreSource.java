@@ -1,5 +1,6 @@
 package io.jangada.server.backup;
 
+import io.jangada.database.StoreSize;
 import io.jangada.node.Image;
 
 import java.io.IOException;
@@ -22,7 +23,14 @@ public interface RestoreSource extends AutoCloseable {
     /** The number of keys at that revision. */
     long keys();
 
-    /** The cluster version at which the restored member starts. */
+    /**
+     * The size of the restored store.
+     *
+     * @param withHistory false for a store that is compacted after its last revision
+     */
+    StoreSize storeSize(boolean withHistory);
+
+    /** The lowest cluster version at which a restored member can start. */
     int clusterVersion();
 
     SnapshotStatus status();

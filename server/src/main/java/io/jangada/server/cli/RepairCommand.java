@@ -60,7 +60,7 @@ public final class RepairCommand implements Callable<Integer> {
 
     private int repair() throws StartupException {
         DataDirectoryReport report =
-                DataDirectoryReport.inspect(directory, false, ProgressLine.onTerminal());
+                DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
         if (!report.preventsStart()) {
             System.out.println(
                     directory + ": nothing to repair; the server can start on this directory");
@@ -99,7 +99,7 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private Repair.Plan plan(DataDirectoryReport report) throws StartupException {
-        ProgressLine progress = ProgressLine.onTerminal();
+        ProgressLine progress = ProgressLine.onStderr();
         try (Disk disk = ReadOnlyDisk.open(directory.resolve("member"), progress::addBytesRead)) {
             return Repair.plan(
                     disk,
@@ -130,7 +130,7 @@ public final class RepairCommand implements Callable<Integer> {
                     failed);
         }
         DataDirectoryReport after =
-                DataDirectoryReport.inspect(directory, false, ProgressLine.onTerminal());
+                DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
         if (after.preventsStart()) {
             System.err.println(
                     "jangada: "

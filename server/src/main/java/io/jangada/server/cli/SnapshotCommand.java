@@ -1,6 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.node.ClusterVersion;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.bbolt.BboltReader;
@@ -110,17 +111,22 @@ public final class SnapshotCommand implements Callable<Integer> {
         }
     }
 
-    /** Reads a file in either format, which its first bytes tell apart. */
-    private static RestoreSource read(Path file, HashCheck hashCheck) throws StartupException {
-        try (ProgressLine progress = ProgressLine.onTerminal()) {
+    /**
+     * Reads a file in either format, which its first bytes tell apart. The caller must close it.
+     *
+     * @param temporaryDirectory where the keys of a large file in etcd's format are sorted
+     */
+    private static RestoreSource read(Path file, HashCheck hashCheck, Path temporaryDirectory)
+            throws StartupException {
+        try (ProgressLine progress = ProgressLine.onStderr()) {
             LongConsumer onProgress = progress.percentage("checking " + file, Files.size(file));
             return !BackupFile.hasMagicNumber(file) && BboltReader.isBbolt(file)
-                    ? EtcdSnapshotFile.read(file, hashCheck, onProgress)
+                    ? EtcdSnapshotFile.read(file, hashCheck, temporaryDirectory, onProgress)
                     : BackupFile.read(file, hashCheck != HashCheck.SKIPPED, onProgress);
         } catch (OutOfMemoryError _) {
             throw new StartupException(
-                    ("%s: its keys do not fit into a heap of %s, and a server needs more than that;"
-                         + " enlarge the heap, for example with JANGADA_JAVA_OPTS=-Xmx8g")
+                    ("%s: its leases, users or largest record do not fit into a heap of %s; enlarge"
+                                    + " the heap, for example with JANGADA_JAVA_OPTS=-Xmx2g")
                             .formatted(
                                     file,
                                     BackupStatusFormatter.formatSize(
@@ -132,6 +138,13 @@ public final class SnapshotCommand implements Callable<Integer> {
         } catch (IOException refused) {
             throw new StartupException(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /** {@code TMPDIR} or the JVM's temporary directory; {@code fallback} if that is read-only. */
+    private static Path temporaryDirectory(Path fallback) {
+        String variable = System.getenv().getOrDefault("TMPDIR", "");
+        Path usual = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
+        return Files.isWritable(usual) ? usual : fallback;
     }
 
     /** {@code jangada snapshot status FILE}. */
@@ -159,9 +172,10 @@ public final class SnapshotCommand implements Callable<Integer> {
             if (!BackupStatusFormatter.FORMATS.contains(format)) {
                 throw new StartupException("unsupported output format");
             }
-            System.out.print(
-                    BackupStatusFormatter.format(
-                            read(file, HashCheck.IF_PRESENT).status(), format));
+            Path temporary = temporaryDirectory(RestoreSpaceCheck.nearestExisting(file));
+            try (RestoreSource backup = read(file, HashCheck.IF_PRESENT, temporary)) {
+                System.out.print(BackupStatusFormatter.format(backup.status(), format));
+            }
             return 0;
         }
     }
@@ -256,10 +270,28 @@ public final class SnapshotCommand implements Callable<Integer> {
                 })
         private boolean markCompacted;
 
+        @Option(
+                names = "--max-cluster-version",
+                paramLabel = "N",
+                description =
+                        "Cluster version at which the new cluster starts (default: "
+                                + ClusterVersion.LATEST
+                                + "). With 1, the store stays in memory and 0.4.0 can run the"
+                                + " member; that needs a backup from cluster version 1.")
+        private int clusterVersion = ClusterVersion.LATEST;
+
         @Override
         public Integer call() throws StartupException {
             Path file = argument.file("restore");
             long revisionBump = parseRevisionBump();
+            if (clusterVersion < ClusterVersion.INITIAL || clusterVersion > ClusterVersion.LATEST) {
+                throw new StartupException(
+                        "--max-cluster-version must be from %d to %d, was %d"
+                                .formatted(
+                                        ClusterVersion.INITIAL,
+                                        ClusterVersion.LATEST,
+                                        clusterVersion));
+            }
             String member = name.isEmpty() ? "default" : name;
             Path directory =
                     ServerConfig.path(
@@ -272,38 +304,44 @@ public final class SnapshotCommand implements Callable<Integer> {
                         "jangada: --wal-dir has no effect: the write-ahead log is in the data"
                                 + " directory");
             }
-            BackupRestorer restore =
-                    new BackupRestorer(
-                            directory,
-                            members,
-                            member,
-                            read(file, skipHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED),
-                            revisionBump);
-            long revision = revision(restore);
-            RestoreSource backup = restore.backup();
-            EtcdRestoreReport report =
-                    backup instanceof EtcdSnapshotFile etcd
-                            ? new EtcdRestoreReport(etcd, revisionBump > 0)
-                            : null;
-            if (report != null) {
-                report.warnings(Runtime.getRuntime().maxMemory())
-                        .forEach(warning -> System.err.println("jangada: warning: " + warning));
+            RestoreSpaceCheck space = RestoreSpaceCheck.of(directory);
+            if (revisionBump == 0) {
+                space.require(BackupFile.statedSnapshotBytes(file));
             }
+            HashCheck hashCheck = skipHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED;
+            // The data disk is the one that is known to be large, and not to be memory.
+            Path temporary = RestoreSpaceCheck.nearestExisting(directory);
+            try (RestoreSource backup = read(file, hashCheck, temporary)) {
+                restore(
+                        new BackupRestorer(
+                                directory, members, member, backup, revisionBump, clusterVersion),
+                        space);
+            }
+            return 0;
+        }
+
+        private static void restore(BackupRestorer restore, RestoreSpaceCheck space)
+                throws StartupException {
+            RestoreSource backup = restore.backup();
+            Path directory = restore.directory();
+            long revision = revision(restore);
+            restore.checkClusterVersion();
+            space.require(restore.storeSize().dataBytes());
+            RestoreReport report = new RestoreReport(restore);
+            report.warnings(ServerConfig.effectiveQuota(0, Long.MAX_VALUE), space)
+                    .forEach(warning -> System.err.println("jangada: warning: " + warning));
             ClusterBootstrap bootstrap;
-            try (ProgressLine progress = ProgressLine.onTerminal()) {
+            try (ProgressLine progress = ProgressLine.onStderr()) {
                 bootstrap =
                         restore.run(progress.percentage("restoring " + directory, backup.bytes()));
             }
             System.out.printf(
                     "Restored %d keys at revision %d to %s%n", backup.keys(), revision, directory);
-            if (report != null) {
-                System.out.println(report.summary());
-            }
+            report.details().forEach(System.out::println);
             System.out.printf(
                     "Member %s of the new cluster %x: start it with the flags that it was restored"
                             + " with%n",
                     bootstrap.memberId(), bootstrap.clusterId());
-            return 0;
         }
 
         /** A restore connects to nothing, so https URLs need no certificates here. */

@@ -75,7 +75,7 @@ public final class VerifyCommand implements Callable<Integer> {
             try {
                 DataDirectoryReport report =
                         DataDirectoryReport.inspect(
-                                directory, withBlackBox, ProgressLine.onTerminal());
+                                directory, withBlackBox, ProgressLine.onStderr());
                 status = Math.max(status, report.isCorrupt() ? 1 : 0);
                 if (format.equals("json")) {
                     objects.add(json(report));

@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.database.RaisedImage;
+import io.jangada.database.StoreSize;
 import io.jangada.node.Chance;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
@@ -29,26 +30,35 @@ import java.util.function.LongConsumer;
  * Creates the data directory of one member of a new cluster from a backup, or from a snapshot of
  * etcd.
  *
- * <p>Every member has to be restored from the same backup with the same flags. The backup and the
- * revision bump are part of all IDs, so the new cluster rejects a member that was restored
- * differently, and every member of the cluster that the backup came from.
+ * <p>Every member has to be restored from the same backup with the same flags. The backup, the
+ * revision bump and the cluster version are part of all IDs, so the new cluster rejects a member
+ * that was restored differently, and every member of the cluster that the backup came from.
  *
  * @param directory the data directory to create
  * @param name which member of {@code cluster} the directory is for
  * @param revisionBump how much to bump the revision, at which the history is then compacted; 0 does
  *     neither
+ * @param clusterVersion the version at which the new cluster starts; at least that of the backup.
+ *     From version 2 on, the first start loads the store into the storage engine.
  */
 public record BackupRestorer(
         Path directory,
         InitialCluster cluster,
         String name,
         RestoreSource backup,
-        long revisionBump) {
+        long revisionBump,
+        int clusterVersion) {
     private static final int DIGEST_BYTES = 8;
 
     /** Restores the member that {@code config} describes. */
     public BackupRestorer(ServerConfig config, RestoreSource backup, long revisionBump) {
-        this(config.dataDir(), config.cluster(), config.name(), backup, revisionBump);
+        this(
+                config.dataDir(),
+                config.cluster(),
+                config.name(),
+                backup,
+                revisionBump,
+                config.maxClusterVersion());
     }
 
     /** Opens the {@code member} subdirectory as the disk to write to. */
@@ -64,6 +74,7 @@ public record BackupRestorer(
 
     public ClusterBootstrap run(DiskOpener disks, LongConsumer onProgress) throws StartupException {
         checkEmpty(directory);
+        checkClusterVersion();
         ClusterBootstrap bootstrap =
                 ClusterBootstrap.ofInitialMember(cluster, name, restoreDigest());
         Path absolute = directory.toAbsolutePath();
@@ -86,7 +97,7 @@ public record BackupRestorer(
                             bootstrap.initialCluster()),
                     bootstrap.initialConfiguration(),
                     ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
-                    backup.clusterVersion());
+                    clusterVersion);
             DurableText.force(absolute);
             Files.delete(restoring);
             DurableText.force(absolute);
@@ -97,6 +108,22 @@ public record BackupRestorer(
                     failed);
         }
         return bootstrap;
+    }
+
+    /** Refuses a cluster version whose members could not read the backup's store. */
+    public void checkClusterVersion() throws StartupException {
+        if (clusterVersion < backup.clusterVersion()) {
+            throw new StartupException(
+                    ("%s needs cluster version %d, but --max-cluster-version is %d; omit the flag,"
+                                    + " or restore a backup in the format jangada that was taken at"
+                                    + " cluster version %3$d")
+                            .formatted(backup.file(), backup.clusterVersion(), clusterVersion));
+        }
+    }
+
+    /** The size of the restored store. */
+    public StoreSize storeSize() {
+        return backup.storeSize(revisionBump == 0);
     }
 
     private Image snapshot(LongConsumer onProgress) throws IOException {
@@ -115,6 +142,10 @@ public record BackupRestorer(
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             String state = backup.sha256() + " " + revisionBump;
+            if (clusterVersion > backup.clusterVersion()) {
+                // Version 0.4.0 restores the same file at version 1, with the digest of the above.
+                state += " " + clusterVersion;
+            }
             byte[] digest = sha.digest(state.getBytes(StandardCharsets.US_ASCII));
             return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException impossible) {

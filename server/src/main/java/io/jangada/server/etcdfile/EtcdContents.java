@@ -74,6 +74,8 @@ final class EtcdContents implements AutoCloseable {
             scanBuckets(done -> onProgress.accept(done / 2));
             this.totals =
                     keys.finish(reader, this::hasLease, done -> onProgress.accept((1 + done) / 2));
+            totals.withHistory().addLeases(leases.size());
+            totals.withoutHistory().addLeases(leases.size());
         } catch (IOException | RuntimeException failed) {
             keys.close();
             throw failed;

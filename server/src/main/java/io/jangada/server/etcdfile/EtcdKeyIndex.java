@@ -2,6 +2,7 @@ package io.jangada.server.etcdfile;
 
 import static io.jangada.server.etcdfile.EtcdRecords.check;
 
+import io.jangada.database.StoreSize;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
@@ -29,9 +30,6 @@ final class EtcdKeyIndex implements AutoCloseable {
     /** The same limit as that of {@code --bump-revision}. */
     static final long REVISION_MAX = Long.MAX_VALUE / 2;
 
-    /** What a version or a lease counts against the quota, beyond its key and value. */
-    static final long QUOTA_OVERHEAD_BYTES = 256;
-
     private static final long FIRST_WRITE_REVISION = 2;
 
     /**
@@ -39,10 +37,10 @@ final class EtcdKeyIndex implements AutoCloseable {
      *
      * @param keys the number of live keys
      * @param detachedKeys how many of them name a lease that does not exist
-     * @param liveBytes what their newest versions count against the quota
-     * @param historyBytes what all uncompacted versions count against the quota
+     * @param withoutHistory the size of their newest versions
+     * @param withHistory the size of all uncompacted versions
      */
-    record Totals(long keys, long detachedKeys, long liveBytes, long historyBytes) {}
+    record Totals(long keys, long detachedKeys, StoreSize withoutHistory, StoreSize withHistory) {}
 
     private final long compactRevision;
     private final ExternalSorter versions;
@@ -131,8 +129,8 @@ final class EtcdKeyIndex implements AutoCloseable {
             throws DamagedFileException {
         long keys = 0;
         long detachedKeys = 0;
-        long liveBytes = 0;
-        long historyBytes = 0;
+        StoreSize withoutHistory = new StoreSize();
+        StoreSize withHistory = new StoreSize();
         long retainedCount = 0;
         KeyValue previous = null;
         RetainedVersions retained = retainedVersions();
@@ -147,18 +145,17 @@ final class EtcdKeyIndex implements AutoCloseable {
             if (next.revision() >= firstReordered && next.revision() <= lastReordered) {
                 eventOrders.add(next);
             }
-            long bytes = QUOTA_OVERHEAD_BYTES + next.key().size() + next.valueBytes();
-            historyBytes += bytes;
+            withHistory.addVersion(next.key().size(), next.valueBytes(), retained.isNewest());
             if (retained.isNewest() && !version.isTombstone()) {
                 keys++;
-                liveBytes += bytes;
+                withoutHistory.addVersion(next.key().size(), next.valueBytes(), true);
                 detachedKeys += version.lease() == 0 || leaseExists.test(version.lease()) ? 0 : 1;
             }
             previous = retained.isNewest() ? null : version;
             onProgress.accept((double) ++retainedCount / versionCount);
         }
         versionCount = retainedCount;
-        return new Totals(keys, detachedKeys, liveBytes, historyBytes);
+        return new Totals(keys, detachedKeys, withoutHistory, withHistory);
     }
 
     private KeyValue withoutValue(Key key, RevisionKey at, io.jangada.api.mvccpb.KeyValue stored) {

@@ -2,6 +2,7 @@ package io.jangada.server.etcdfile;
 
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.database.ImportedImage;
+import io.jangada.database.StoreSize;
 import io.jangada.node.Image;
 import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.backup.Sha256;
@@ -227,15 +228,9 @@ public final class EtcdSnapshotFile implements RestoreSource {
                 version);
     }
 
-    /**
-     * The {@link io.jangada.kv.Store#bytes} of the restored store.
-     *
-     * @param withHistory false for a store that is compacted after its last revision
-     */
-    public long storeBytes(boolean withHistory) {
-        EtcdKeyIndex.Totals totals = contents.totals();
-        return EtcdKeyIndex.QUOTA_OVERHEAD_BYTES * state.leases().size()
-                + (withHistory ? totals.historyBytes() : totals.liveBytes());
+    @Override
+    public StoreSize storeSize(boolean withHistory) {
+        return withHistory ? contents.totals().withHistory() : contents.totals().withoutHistory();
     }
 
     /** What the operator must know before relying on the restored data; one sentence each. */

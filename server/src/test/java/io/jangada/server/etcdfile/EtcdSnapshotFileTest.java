@@ -300,7 +300,7 @@ final class EtcdSnapshotFileTest {
         Store bumped =
                 RestoredDatabase.load(new RaisedImage(snapshot.openSnapshot(restoring::add), 1))
                         .store();
-        assertThat(bumped.bytes()).isEqualTo(snapshot.storeBytes(false));
+        assertThat(bumped.bytes()).isEqualTo(snapshot.storeSize(false).quotaBytes());
         assertThat(checking).isSorted();
         assertThat(checking.getLast()).isBetween(snapshot.bytes() / 2, snapshot.bytes());
         assertThat(restoring).isSorted().endsWith(snapshot.bytes());

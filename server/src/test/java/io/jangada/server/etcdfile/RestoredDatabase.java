@@ -18,7 +18,7 @@ final class RestoredDatabase {
         Database database = load(snapshot.openSnapshot(_ -> {}));
         assertThat(database.store().revision()).isEqualTo(snapshot.revision());
         assertThat(database.store().keys()).isEqualTo(snapshot.keys());
-        assertThat(database.store().bytes()).isEqualTo(snapshot.storeBytes(true));
+        assertThat(database.store().bytes()).isEqualTo(snapshot.storeSize(true).quotaBytes());
         return database;
     }
 

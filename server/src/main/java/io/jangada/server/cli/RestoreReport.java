@@ -1,0 +1,75 @@
+package io.jangada.server.cli;
+
+import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
+
+import io.jangada.database.ImportedImage;
+import io.jangada.node.ClusterVersion;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.datadir.BackupRestorer;
+import io.jangada.server.etcdfile.EtcdSnapshotFile;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code snapshot restore} tells the operator about the restored store. */
+record RestoreReport(BackupRestorer restore) {
+    private static final long MIB = 1 << 20;
+
+    /** A suggested quota leaves room for writes until the next compaction. */
+    private static final int QUOTA_PER_STORE = 2;
+
+    /** Lines on what was restored besides the keys. */
+    List<String> details() {
+        if (restore.backup() instanceof EtcdSnapshotFile etcd) {
+            return List.of(summary(etcd.state()));
+        }
+        if (restore.clusterVersion() > restore.backup().clusterVersion()) {
+            return List.of(
+                    ("The cluster starts at cluster version %d, which needs 0.5.0 or later; to keep"
+                         + " the backup's version, restore with --max-cluster-version %d")
+                            .formatted(
+                                    restore.clusterVersion(), restore.backup().clusterVersion()));
+        }
+        return List.of();
+    }
+
+    private String summary(ImportedImage.State state) {
+        return "History: %s; leases: %d; users: %d; roles: %d; authentication: %s; store size: %s"
+                .formatted(
+                        restore.revisionBump() > 0
+                                ? "none"
+                                : "from revision " + Math.max(1, state.compactRevision()),
+                        state.leases().size(),
+                        state.auth().users().size(),
+                        state.auth().permissions().size(),
+                        state.auth().enabled() ? "enabled" : "disabled",
+                        formatSize(restore.storeSize().quotaBytes()));
+    }
+
+    /** What the operator must know before starting the member; one sentence each. */
+    List<String> warnings(long defaultQuotaBytes, RestoreSpaceCheck space) {
+        List<String> warnings = new ArrayList<>();
+        if (restore.backup() instanceof EtcdSnapshotFile etcd) {
+            warnings.addAll(etcd.warnings());
+        }
+        long store = restore.storeSize().quotaBytes();
+        long wanted = QUOTA_PER_STORE * store;
+        if (store >= defaultQuotaBytes) {
+            warnings.add(
+                    ("the store has %s, but the default quota is %s, so the cluster would reject"
+                                    + " writes; start every member with --quota-backend-bytes %d")
+                            .formatted(formatSize(store), formatSize(defaultQuotaBytes), wanted));
+        }
+        if (restore.clusterVersion() > ClusterVersion.INITIAL) {
+            String tooFull = space.firstStartWarning(restore.storeSize().dataBytes());
+            if (tooFull != null) {
+                warnings.add(tooFull);
+            }
+        } else if (store >= defaultQuotaBytes) {
+            warnings.add(
+                    "at cluster version 1 the store is in memory, and that quota needs JANGADA_JAVA_OPTS=-Xmx%dm"
+                            .formatted(Math.ceilDiv(wanted, ServerConfig.maxQuotaForHeap(MIB))));
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,61 @@
+package io.jangada.server.cli;
+
+import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
+
+import io.jangada.server.config.StartupException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Compares the free space for a data directory with what a restore needs, so that it does not fail
+ * after many minutes.
+ */
+record RestoreSpaceCheck(Path directory, long freeBytes) {
+    /** The write-ahead log's first segments and the storage engine's compactions. */
+    static final long RESERVE_BYTES = 512L << 20;
+
+    static RestoreSpaceCheck of(Path directory) {
+        long free = nearestExisting(directory).toFile().getUsableSpace();
+        // Some network file systems report no size at all.
+        boolean known = nearestExisting(directory).toFile().getTotalSpace() > 0;
+        return new RestoreSpaceCheck(directory, known ? free : Long.MAX_VALUE);
+    }
+
+    /** Returns {@code directory}, or the directory in which it will be created. */
+    static Path nearestExisting(Path directory) {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.isDirectory(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return existing;
+    }
+
+    /** Refuses a restore whose snapshot of at least {@code snapshotBytes} cannot fit. */
+    void require(long snapshotBytes) throws StartupException {
+        if (freeBytes < snapshotBytes) {
+            throw new StartupException(
+                    ("the disk of data directory %s has %s free, but the restore needs %s, and the"
+                                    + " first start up to as much again; free some space, or choose"
+                                    + " another --data-dir")
+                            .formatted(
+                                    directory, formatSize(freeBytes), formatSize(snapshotBytes)));
+        }
+    }
+
+    /**
+     * Returns a warning if the storage engine may not fit beside the snapshot. That is not certain,
+     * because the engine compresses.
+     */
+    @Nullable String firstStartWarning(long snapshotBytes) {
+        long needed = 2 * snapshotBytes + RESERVE_BYTES;
+        return freeBytes >= needed
+                ? null
+                : ("the disk of data directory %s has %s free, but the restore and the first start"
+                                + " together need up to %s; free some space before you start the"
+                                + " member")
+                        .formatted(directory, formatSize(freeBytes), formatSize(needed));
+    }
+}
