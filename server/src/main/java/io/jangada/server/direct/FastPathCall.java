@@ -9,6 +9,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.streaming.StreamedMessage;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ final class FastPathCall extends CallContext {
 
     private final FastPathConnection connection;
     private final int stream;
-    private final ServerMethodDefinition<MessageLite, MessageLite> method;
+    private final ServerMethodDefinition<MessageLite, Object> method;
     private final Runnable releaseAdmission;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -47,7 +48,7 @@ final class FastPathCall extends CallContext {
     FastPathCall(
             FastPathConnection connection,
             int stream,
-            ServerMethodDefinition<MessageLite, MessageLite> method,
+            ServerMethodDefinition<MessageLite, Object> method,
             Runnable releaseAdmission) {
         this.connection = connection;
         this.stream = stream;
@@ -99,8 +100,16 @@ final class FastPathCall extends CallContext {
         return Status.UNKNOWN;
     }
 
-    private void close(Status status, Metadata trailers, @Nullable MessageLite response) {
-        if (!markFinished()) {
+    private void close(Status status, Metadata trailers, @Nullable Object response) {
+        boolean open = markFinished();
+        if (response instanceof StreamedMessage streamed) {
+            if (open && status.isOk()) {
+                connection.writeResponse(stream, streamed);
+                return;
+            }
+            streamed.close();
+        }
+        if (!open) {
             return;
         }
         if (response == null || !status.isOk()) {
@@ -108,7 +117,7 @@ final class FastPathCall extends CallContext {
             return;
         }
         try {
-            connection.writeResponse(stream, response);
+            connection.writeResponse(stream, (MessageLite) response);
         } catch (OutOfMemoryError fault) {
             connection.writeError(stream, logFailure(fault), new Metadata());
         }
@@ -167,10 +176,11 @@ final class FastPathCall extends CallContext {
 
     /**
      * Buffers the response and writes all of it on {@code close}. No service sends headers of its
-     * own, and only an error has trailers.
+     * own, and only an error has trailers. The response is a protobuf message or a {@link
+     * StreamedMessage}.
      */
-    private final class BufferedServerCall extends ServerCall<MessageLite, MessageLite> {
-        private @Nullable MessageLite message;
+    private final class BufferedServerCall extends ServerCall<MessageLite, Object> {
+        private @Nullable Object message;
 
         @Override
         public void request(int messages) {
@@ -184,13 +194,13 @@ final class FastPathCall extends CallContext {
         public void sendHeaders(Metadata headers) {}
 
         @Override
-        public void sendMessage(MessageLite response) {
+        public void sendMessage(Object response) {
             message = response;
         }
 
         @Override
         public void close(Status status, Metadata trailers) {
-            MessageLite response = message;
+            Object response = message;
             message = null; // It may be large, and the client may read its copy slowly.
             if (eventLoop().inEventLoop()) {
                 FastPathCall.this.close(status, trailers, response);
@@ -205,7 +215,7 @@ final class FastPathCall extends CallContext {
         }
 
         @Override
-        public MethodDescriptor<MessageLite, MessageLite> getMethodDescriptor() {
+        public MethodDescriptor<MessageLite, Object> getMethodDescriptor() {
             return method.getMethodDescriptor();
         }
     }

@@ -6,12 +6,17 @@ import com.linecorp.armeria.common.grpc.protocol.StatusMessageEscaper;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.server.streaming.PieceWriter;
+import io.jangada.server.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 
@@ -20,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import javax.net.ssl.SSLSession;
@@ -79,6 +85,52 @@ final class FastPathConnection {
         write(stream, OK, true);
     }
 
+    /** Writes a successful response in pieces, as fast as the client reads them. */
+    void writeResponse(int stream, StreamedMessage response) {
+        write(stream, HEADERS, false);
+        CompletableFuture<?> _ =
+                PieceWriter.writeGrpc(
+                                response,
+                                handlerContext.executor(),
+                                (piece, _, _) -> writePiece(stream, piece))
+                        .thenAccept(status -> {
+                            if (isOpen(stream)) {
+                                write(stream, addStatus(new DefaultHttp2Headers(), status), true);
+                            }
+                        });
+    }
+
+    private boolean isOpen(int id) {
+        Http2Stream stream = http2.connection().stream(id);
+        return stream != null && stream.state().localSideOpen() && !stream.isResetSent();
+    }
+
+    private CompletableFuture<?> writePiece(int stream, byte[] piece) {
+        if (!isOpen(stream)) {
+            return CompletableFuture.failedFuture(Status.CANCELLED.asException());
+        }
+        CompletableFuture<@Nullable Void> written = new CompletableFuture<>();
+        ChannelPromise promise = handlerContext.newPromise();
+        ChannelFuture _ =
+                http2.encoder()
+                        .writeData(
+                                handlerContext,
+                                stream,
+                                Unpooled.wrappedBuffer(piece),
+                                0,
+                                false,
+                                promise)
+                        .addListener(_ -> {
+                            if (promise.isSuccess()) {
+                                written.complete(null);
+                            } else {
+                                written.completeExceptionally(promise.cause());
+                            }
+                        });
+        scheduleFlush();
+        return written;
+    }
+
     private ByteBuf frame(MessageLite response) {
         int bytes = response.getSerializedSize();
         ByteBuf data = handlerContext.alloc().directBuffer(UnaryFastPath.PREFIX_BYTES + bytes);
@@ -99,11 +151,7 @@ final class FastPathConnection {
 
     /** Ends a call with a status, text trailers and no response message. */
     void writeError(int stream, Status status, Metadata trailers) {
-        Http2Headers headers = new DefaultHttp2Headers().add(HEADERS);
-        headers.addInt(STATUS, status.getCode().value());
-        if (status.getDescription() != null) {
-            headers.add("grpc-message", StatusMessageEscaper.escape(status.getDescription()));
-        }
+        Http2Headers headers = addStatus(new DefaultHttp2Headers().add(HEADERS), status);
         for (String name : trailers.keys()) {
             headers.add(
                     name, trailers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
@@ -111,10 +159,14 @@ final class FastPathConnection {
         write(stream, headers, true);
     }
 
-    /**
-     * Defers the flush. Flushing here would run other calls' callbacks inside this call, and would
-     * send each response by itself.
-     */
+    private static Http2Headers addStatus(Http2Headers headers, Status status) {
+        headers.addInt(STATUS, status.getCode().value());
+        if (status.getDescription() != null) {
+            headers.add("grpc-message", StatusMessageEscaper.escape(status.getDescription()));
+        }
+        return headers;
+    }
+
     private void write(int stream, Http2Headers headers, boolean endOfStream) {
         ChannelFuture _ =
                 http2.encoder()
@@ -125,6 +177,14 @@ final class FastPathConnection {
                                 0,
                                 endOfStream,
                                 handlerContext.newPromise());
+        scheduleFlush();
+    }
+
+    /**
+     * Defers the flush. Flushing at once would run other calls' callbacks inside this call, and
+     * would send each response by itself.
+     */
+    private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
             handlerContext.executor().execute(this::flush);

@@ -50,7 +50,7 @@ public final class UnaryFastPath {
     /** A unary method that the fast path serves. */
     record UnaryMethod(
             String path,
-            ServerMethodDefinition<MessageLite, MessageLite> definition,
+            ServerMethodDefinition<MessageLite, Object> definition,
             Parser<? extends MessageLite> parser) {
         /** Parses the bytes after the gRPC prefix. Returns null if they are not a valid request. */
         @Nullable MessageLite parseRequest(ByteBuf message) {
@@ -72,8 +72,8 @@ public final class UnaryFastPath {
     public UnaryFastPath(ServerServiceDefinition service, AdmissionController admission) {
         this.admission = admission;
         for (ServerMethodDefinition<?, ?> each : service.getMethods()) {
-            var definition = (ServerMethodDefinition<MessageLite, MessageLite>) each;
-            MethodDescriptor<MessageLite, MessageLite> method = definition.getMethodDescriptor();
+            var definition = (ServerMethodDefinition<MessageLite, Object>) each;
+            MethodDescriptor<MessageLite, Object> method = definition.getMethodDescriptor();
             if (method.getType() == MethodDescriptor.MethodType.UNARY) {
                 var requests = (PrototypeMarshaller<MessageLite>) method.getRequestMarshaller();
                 MessageLite prototype = Objects.requireNonNull(requests.getMessagePrototype());

@@ -63,6 +63,7 @@ import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
+import io.jangada.server.streaming.StreamedMessageTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,14 @@ import java.util.regex.Pattern;
 public final class Services {
     private static final Pattern OVER_LIMIT =
             Pattern.compile("Frame size (\\d+) exceeds maximum: (\\d+)");
+
+    private static final StreamedMessageTransport STREAMED_MESSAGES =
+            new StreamedMessageTransport(
+                    KVGrpc.getRangeMethod(),
+                    KVGrpc.getRangeStreamMethod(),
+                    KVGrpc.getPutMethod(),
+                    KVGrpc.getDeleteRangeMethod(),
+                    KVGrpc.getTxnMethod());
 
     /**
      * The settings for authentication and authorization.
@@ -199,12 +208,13 @@ public final class Services {
                 requestMemory);
     }
 
-    /** Returns the services as gRPC. Wrap the result with {@link #withWatchBatching}. */
+    /** Returns the services as gRPC. Wrap the result with {@link #replacePlaceholders}. */
     public GrpcService grpc() {
         GrpcServiceBuilder builder = GrpcService.builder();
         definitions.stream()
                 .map(WatchBatchTransport::withPlaceholders)
                 .map(NestedTxnParser::install)
+                .map(service -> ServerInterceptors.intercept(service, STREAMED_MESSAGES))
                 .forEach(builder::addService);
         return builder.supportedSerializationFormats(GrpcSerializationFormats.PROTO)
                 .maxRequestMessageLength(receiveBytesMax)
@@ -223,11 +233,11 @@ public final class Services {
     }
 
     /**
-     * Wraps {@code grpc} so that clients receive the batched watch responses instead of their
-     * placeholders.
+     * Wraps {@code grpc} so that clients receive batched watch responses and streamed messages
+     * instead of their placeholders.
      */
-    public static HttpService withWatchBatching(HttpService grpc) {
-        return WatchBatchTransport.replacePlaceholders(grpc);
+    public static HttpService replacePlaceholders(HttpService grpc) {
+        return STREAMED_MESSAGES.decorate(WatchBatchTransport.replacePlaceholders(grpc));
     }
 
     /** Returns the response to a call that is rejected before its request is parsed. */

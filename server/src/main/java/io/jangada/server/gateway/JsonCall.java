@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.stream.ClosedStreamException;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -11,12 +12,17 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.server.streaming.JsonEncoding;
+import io.jangada.server.streaming.PieceWriter;
+import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
@@ -24,12 +30,10 @@ import java.util.regex.Pattern;
 
 /**
  * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
- * stream is one line, sent at once.
+ * stream is one line. A response is a protobuf message or a {@link StreamedMessage}.
  */
-final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q, A> {
+final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-    private static final JsonFormat.Printer PRINTER =
-            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
     /** etcd rejects a byte order mark too, and Gson can loop forever after several of them. */
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -49,6 +53,7 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
     private final JsonResponseSink out;
     private final int messageBytesMax;
     private final IntConsumer onDemand;
+    private final ScheduledExecutorService loop;
 
     /**
      * The number of responses that the client has not read. Updated by the responding thread and
@@ -59,6 +64,10 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
     // Used by the responding threads, one at a time.
     private @Nullable A unaryResponse;
     private boolean statusSent;
+
+    /** Completes when all that was sent so far is written. Only a streamed message delays it. */
+    private CompletableFuture<?> written = CompletableFuture.completedFuture(Status.OK);
+
     private volatile boolean closed;
     private volatile ServerCall.@Nullable Listener<Q> listener;
 
@@ -70,7 +79,9 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
             MethodDescriptor<Q, A> method,
             JsonResponseSink out,
             int messageBytesMax,
-            IntConsumer onDemand) {
+            IntConsumer onDemand,
+            ScheduledExecutorService loop) {
+        this.loop = loop;
         this.method = method;
         this.out = out;
         this.messageBytesMax = messageBytesMax;
@@ -177,24 +188,60 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
             unaryResponse = message;
             return;
         }
-        JsonText text = print("{\"result\":", message, "}" + out.separator());
+        String before = "{\"result\":";
+        String after = "}" + out.separator();
+        if (message instanceof StreamedMessage streamed) {
+            unreadResponses.incrementAndGet();
+            writeStreamed(before, streamed, after);
+            written = written.thenRun(this::markRead);
+            return;
+        }
+        JsonText text = print(before, (Message) message, after);
         if (text == null) {
             close(OUT_OF_MEMORY, new Metadata());
             // Otherwise the service would keep the stream running without a client.
             Objects.requireNonNull(listener).onCancel();
             return;
         }
-        sendStatus(HttpStatus.OK, text, NO_TRAILERS);
         unreadResponses.incrementAndGet();
-        out.text().accept(text);
-        var _ =
-                out.stream()
-                        .whenConsumed()
-                        .thenRun(() -> {
-                            if (unreadResponses.decrementAndGet() == 0) {
-                                Objects.requireNonNull(listener).onReady();
+        written =
+                written.thenRun(() -> {
+                    sendStatus(HttpStatus.OK, text, NO_TRAILERS);
+                    out.text().accept(text);
+                    var _ = out.stream().whenConsumed().thenRun(this::markRead);
+                });
+    }
+
+    private void markRead() {
+        if (unreadResponses.decrementAndGet() == 0) {
+            Objects.requireNonNull(listener).onReady();
+        }
+    }
+
+    /** Writes a streamed message after the earlier responses. Its length is unknown. */
+    private void writeStreamed(String before, StreamedMessage message, String after) {
+        PieceWriter.Sink sink =
+                (piece, first, last) -> {
+                    sendStatus(HttpStatus.OK, JsonResponseSink.UNKNOWN_LENGTH, NO_TRAILERS);
+                    return out.pieces().write(piece, first, last);
+                };
+        written =
+                written.thenCompose(_ -> PieceWriter.writeJson(before, message, after, loop, sink))
+                        .thenAccept(status -> {
+                            if (!status.isOk()) {
+                                endIncomplete(status);
                             }
                         });
+    }
+
+    /** After a part of a message, only a broken response tells the client that it has failed. */
+    private void endIncomplete(Status status) {
+        if (statusSent || streaming) {
+            out.stream().abort(ClosedStreamException.get());
+        } else {
+            sendError(status, NO_TRAILERS);
+            out.stream().close();
+        }
     }
 
     /**
@@ -204,7 +251,7 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
     private static @Nullable JsonText print(String before, Message message, String after) {
         try {
             JsonText text = new JsonText().append(before);
-            PRINTER.appendTo(message, text);
+            JsonEncoding.PRINTER.appendTo(message, text);
             return text.append(after);
         } catch (OutOfMemoryError _) {
             return null;
@@ -215,13 +262,13 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
 
     /** Sends the HTTP status once, with the content length unless the response is a stream. */
     private void sendStatus(HttpStatus status, JsonText first, Metadata trailers) {
+        sendStatus(status, streaming ? JsonResponseSink.UNKNOWN_LENGTH : first.bytes(), trailers);
+    }
+
+    private void sendStatus(HttpStatus status, long bytes, Metadata trailers) {
         if (!statusSent) {
             statusSent = true;
-            out.status()
-                    .write(
-                            status,
-                            streaming ? JsonResponseSink.UNKNOWN_LENGTH : first.bytes(),
-                            trailers);
+            out.status().write(status, bytes, trailers);
         }
     }
 
@@ -239,10 +286,18 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
             return;
         }
         closed = true;
-        JsonText body =
-                status.isOk() && unaryResponse != null
-                        ? print("", unaryResponse, "")
-                        : new JsonText();
+        A response = status.isOk() ? unaryResponse : null;
+        unaryResponse = null; // It may be large, and the client may read its text slowly.
+        if (response instanceof StreamedMessage streamed) {
+            writeStreamed("", streamed, "");
+            written = written.thenRun(out.stream()::close);
+        } else {
+            written = written.thenRun(() -> finish((Message) response, status, trailers));
+        }
+    }
+
+    private void finish(@Nullable Message response, Status status, Metadata trailers) {
+        JsonText body = response != null ? print("", response, "") : new JsonText();
         if (body == null) {
             sendError(OUT_OF_MEMORY, NO_TRAILERS);
         } else if (status.isOk()) {

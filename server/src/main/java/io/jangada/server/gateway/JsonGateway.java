@@ -122,11 +122,11 @@ public final class JsonGateway implements HttpService {
                 : new JsonRequestReader(context, asProtobufMethod(method), metadata, out, limits);
     }
 
-    /** All services use protobuf messages, so the cast is safe. */
+    /** All requests are protobuf messages, so the cast is safe. */
     @SuppressWarnings("unchecked")
-    private static ServerMethodDefinition<Message, Message> asProtobufMethod(
+    private static ServerMethodDefinition<Message, Object> asProtobufMethod(
             ServerMethodDefinition<?, ?> method) {
-        return (ServerMethodDefinition<Message, Message>) method;
+        return (ServerMethodDefinition<Message, Object>) method;
     }
 
     /** Returns new metadata with {@link #GATEWAY_MARKER} and the request's session headers. */

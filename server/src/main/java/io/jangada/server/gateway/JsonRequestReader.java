@@ -36,7 +36,7 @@ final class JsonRequestReader {
     /** Starts a call of {@code method}. */
     JsonRequestReader(
             ServiceRequestContext context,
-            ServerMethodDefinition<Message, Message> method,
+            ServerMethodDefinition<Message, Object> method,
             Metadata metadata,
             JsonResponseSink out,
             JsonRequestLimits limits) {
@@ -44,9 +44,13 @@ final class JsonRequestReader {
         this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
         this.splitter = new JsonSplitter(limits.textBytes());
         this.memory = limits.memory().reserve(context);
-        JsonCall<Message, Message> json =
+        JsonCall<Message, Object> json =
                 new JsonCall<>(
-                        method.getMethodDescriptor(), out, limits.messageBytes(), this::addDemand);
+                        method.getMethodDescriptor(),
+                        out,
+                        limits.messageBytes(),
+                        this::addDemand,
+                        context.eventLoop());
         ServerCall.Listener<Message> serviceListener =
                 method.getServerCallHandler().startCall(json, metadata);
         json.start(serviceListener);

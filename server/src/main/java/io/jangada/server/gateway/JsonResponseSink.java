@@ -11,8 +11,11 @@ import com.linecorp.armeria.common.websocket.WebSocketFrame;
 import com.linecorp.armeria.common.websocket.WebSocketWriter;
 
 import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.server.streaming.PieceWriter;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -20,10 +23,15 @@ import java.util.function.Consumer;
  *
  * @param status receives the HTTP status before any text
  * @param text receives one response
+ * @param pieces receives one streamed response
  * @param separator the separator after each response of a stream
  */
 record JsonResponseSink(
-        StreamWriter<?> stream, StatusWriter status, Consumer<JsonText> text, String separator) {
+        StreamWriter<?> stream,
+        StatusWriter status,
+        Consumer<JsonText> text,
+        PieceWriter.Sink pieces,
+        String separator) {
     static final long UNKNOWN_LENGTH = -1;
 
     /** A chunk is copied as a whole, so a larger response is split. */
@@ -52,6 +60,7 @@ record JsonResponseSink(
                     boolean _ = response.tryWrite(headers.build());
                 },
                 text -> write(response, text),
+                (piece, _, _) -> writePiece(response, HttpData.wrap(piece)),
                 "\n");
     }
 
@@ -69,17 +78,28 @@ record JsonResponseSink(
     /** A WebSocket is open before its first request, so errors appear only in the text. */
     static JsonResponseSink forWebSocket(WebSocketWriter socket) {
         return new JsonResponseSink(
-                socket, (_, _, _) -> {}, text -> write(socket, text.pieces()), "");
+                socket,
+                (_, _, _) -> {},
+                text -> write(socket, text.pieces()),
+                (piece, first, last) -> writePiece(socket, frame(piece, first, last)),
+                "");
     }
 
     private static void write(WebSocketWriter socket, List<byte[]> pieces) {
         for (int i = 0; i < pieces.size(); i++) {
-            boolean last = i == pieces.size() - 1;
-            boolean _ =
-                    socket.tryWrite(
-                            i == 0
-                                    ? WebSocketFrame.ofText(pieces.get(i), last)
-                                    : WebSocketFrame.ofContinuation(pieces.get(i), last));
+            boolean _ = socket.tryWrite(frame(pieces.get(i), i == 0, i == pieces.size() - 1));
         }
+    }
+
+    private static WebSocketFrame frame(byte[] piece, boolean first, boolean last) {
+        return first
+                ? WebSocketFrame.ofText(piece, last)
+                : WebSocketFrame.ofContinuation(piece, last);
+    }
+
+    private static <T> CompletableFuture<?> writePiece(StreamWriter<T> stream, T piece) {
+        return stream.tryWrite(piece)
+                ? stream.whenConsumed()
+                : CompletableFuture.failedFuture(Status.CANCELLED.asException());
     }
 }

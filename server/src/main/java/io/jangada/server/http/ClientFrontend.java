@@ -114,7 +114,7 @@ public final class ClientFrontend implements AutoCloseable {
                         connections);
         clients.service(
                 services.grpc(),
-                Services::withWatchBatching,
+                Services::replacePlaceholders,
                 grpc ->
                         largeRequests
                                 ? requestMemory.decorate(

@@ -11,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -68,6 +69,7 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
         return switch (message) {
             case MessageLite one -> one.getSerializedSize();
             case MessageBatch batch -> batch.bytes();
+            case StreamedMessage streamed -> streamed.bytes();
             default -> 0;
         };
     }

@@ -120,7 +120,7 @@ class AdmissionControllerTest {
         RoutingContext call =
                 ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/")).routingContext();
         assertThat(admission.decorate(one).exchangeType(call)).isEqualTo(ExchangeType.UNARY);
-        assertThat(Services.withWatchBatching(one).exchangeType(call))
+        assertThat(Services.replacePlaceholders(one).exchangeType(call))
                 .isEqualTo(ExchangeType.UNARY);
     }
 

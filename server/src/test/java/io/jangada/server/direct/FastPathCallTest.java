@@ -33,7 +33,7 @@ final class FastPathCallTest {
             new Http2ConnectionHandlerBuilder().frameListener(new Http2FrameAdapter()).build();
     private final EmbeddedChannel channel = new EmbeddedChannel(http2);
     private final List<String> events = new ArrayList<>();
-    private final List<ServerCall<MessageLite, MessageLite>> startedCalls = new ArrayList<>();
+    private final List<ServerCall<MessageLite, Object>> startedCalls = new ArrayList<>();
     private boolean broken;
     private Http2Stream stream;
     private FastPathCall call;
@@ -45,7 +45,7 @@ final class FastPathCallTest {
         MethodDescriptor<?, ?> put = KVGrpc.getPutMethod();
         var method =
                 ServerMethodDefinition.create(
-                        (MethodDescriptor<MessageLite, MessageLite>) put,
+                        (MethodDescriptor<MessageLite, Object>) put,
                         (serverCall, _) -> {
                             startedCalls.add(serverCall);
                             return new RecordingListener();

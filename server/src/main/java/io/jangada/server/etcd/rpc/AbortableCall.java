@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,13 +80,16 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return writers.get() == ABORTED;
     }
 
-    private void write(Runnable response) {
-        if (writers.updateAndGet(count -> count == ABORTED ? ABORTED : count + 1) != ABORTED) {
-            try {
-                response.run();
-            } finally {
-                writers.decrementAndGet();
-            }
+    /** Runs {@code response} and returns true, unless the call was aborted. */
+    private boolean write(Runnable response) {
+        if (writers.updateAndGet(count -> count == ABORTED ? ABORTED : count + 1) == ABORTED) {
+            return false;
+        }
+        try {
+            response.run();
+            return true;
+        } finally {
+            writers.decrementAndGet();
         }
     }
 
@@ -96,7 +100,9 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     @Override
     public void sendMessage(A message) {
-        write(() -> super.sendMessage(message));
+        if (!write(() -> super.sendMessage(message)) && message instanceof StreamedMessage unsent) {
+            unsent.close();
+        }
     }
 
     @Override

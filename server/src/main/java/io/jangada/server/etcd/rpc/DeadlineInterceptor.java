@@ -1,11 +1,13 @@
 package io.jangada.server.etcd.rpc;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -41,12 +43,31 @@ public final class DeadlineInterceptor implements ServerInterceptor {
             call.close(nanos == 0 ? EXCEEDED : malformed(metadata), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        AbortableCall<Q, A> abortable = new AbortableCall<>(call);
+        AbortableCall<Q, A> abortable =
+                new AbortableCall<>(new DeadlineCall<>(call, System.nanoTime() + nanos));
         Future<?> timer =
                 CallContext.current()
                         .eventLoop()
                         .schedule(() -> abortable.abort(EXCEEDED), nanos, TimeUnit.NANOSECONDS);
         return abortable.start(metadata, next, timer);
+    }
+
+    /** Passes the deadline to a streamed message, which is still being sent after the close. */
+    private static final class DeadlineCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final long deadlineNanos;
+
+        DeadlineCall(ServerCall<Q, A> call, long deadlineNanos) {
+            super(call);
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        @Override
+        public void sendMessage(A message) {
+            if (message instanceof StreamedMessage streamed) {
+                streamed.setDeadline(deadlineNanos, EXCEEDED);
+            }
+            super.sendMessage(message);
+        }
     }
 
     /** The codes are those of etcd's gateway and of its gRPC server. */

@@ -1,0 +1,76 @@
+package io.jangada.server.streaming;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Encodes a layout as one uncompressed gRPC message. */
+final class GrpcEncoding {
+    /** The gRPC prefix of each message: a compression flag and the length. */
+    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+
+    private GrpcEncoding() {}
+
+    static PieceEncoder of(MessageLayout layout) {
+        PieceEncoder out = new PieceEncoder();
+        out.add(
+                ByteBuffer.allocate(PREFIX_BYTES)
+                        .putInt(1, Math.toIntExact(layout.bytes()))
+                        .array());
+        addParts(layout, out);
+        return out;
+    }
+
+    private static void addParts(MessageLayout layout, PieceEncoder out) {
+        for (MessageLayout.Part part : layout.parts()) {
+            switch (part) {
+                case MessageLayout.Fields(Message message) ->
+                        out.add(1, _ -> message.toByteArray());
+                case MessageLayout.Nested(FieldDescriptor field, List<MessageLayout> values) -> {
+                    for (MessageLayout value : values) {
+                        out.add(tagAndLength(field.getNumber(), value.bytes()));
+                        addParts(value, out);
+                    }
+                }
+                case MessageLayout.Loaded(FieldDescriptor field, MessageLayout.Elements elements) ->
+                        out.add(elements.count(), i -> element(field.getNumber(), elements, i));
+            }
+        }
+    }
+
+    private static byte[] tagAndLength(int field, long length) {
+        byte[] bytes = new byte[(int) (MessageLayout.fieldBytes(field, length) - length)];
+        try {
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt64NoTag(length);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("a field is longer than its computed size", impossible);
+        }
+        return bytes;
+    }
+
+    private static byte[] element(int field, MessageLayout.Elements elements, int index) {
+        int announced = elements.bytes(index);
+        Message element = elements.load(index);
+        // The client would misread everything after an element of another size.
+        if (element.getSerializedSize() != announced) {
+            throw new IllegalStateException(
+                    "element %d has %d bytes, but %d were announced"
+                            .formatted(index, element.getSerializedSize(), announced));
+        }
+        byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field, announced)];
+        try {
+            CodedOutputStream.newInstance(bytes).writeMessage(field, element);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("a field is longer than its computed size", impossible);
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,329 @@
+package io.jangada.server.streaming;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.Server;
+import com.linecorp.armeria.server.grpc.GrpcService;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.PutResponse;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.RangeStreamResponse;
+import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.admission.RequestMemoryLimit;
+import io.jangada.server.direct.UnaryFastPath;
+import io.jangada.server.etcd.rpc.DeadlineInterceptor;
+import io.jangada.server.gateway.JsonGateway;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Sends streamed messages along each transport. A request's limit is the number of pairs, and its
+ * revision is the pair that cannot be loaded.
+ */
+@Tag("long")
+final class StreamedMessageTest {
+    private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(50_000));
+    private static final ExecutorService ENCODERS = Executors.newCachedThreadPool();
+    private static final Semaphore RELEASED = new Semaphore(0);
+    private static final AtomicInteger LOADED = new AtomicInteger();
+
+    private static Server server;
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private ManagedChannel channel;
+
+    @BeforeAll
+    static void startServer() {
+        ServerServiceDefinition kv =
+                ServerInterceptors.intercept(new PairService(), new DeadlineInterceptor());
+        StreamedMessageTransport transport =
+                new StreamedMessageTransport(
+                        KVGrpc.getRangeMethod(), KVGrpc.getRangeStreamMethod());
+        AdmissionController admission =
+                new AdmissionController(() -> false, ResponseHeaders.of(503));
+        server =
+                Server.builder()
+                        .http(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .requestTimeoutMillis(0)
+                        .service(
+                                GrpcService.builder()
+                                        .addService(ServerInterceptors.intercept(kv, transport))
+                                        .useClientTimeoutHeader(false)
+                                        .build(),
+                                transport::decorate,
+                                new UnaryFastPath(kv, admission)::decorate)
+                        .service(
+                                "prefix:/v3/",
+                                new JsonGateway(List.of(kv), 1000, RequestMemoryLimit.none())
+                                        .withWebSockets())
+                        .build();
+        server.start().join();
+    }
+
+    @AfterAll
+    static void stopServer() {
+        var _ = server.stop();
+    }
+
+    @BeforeEach
+    void connect() {
+        RELEASED.drainPermits();
+        LOADED.set(0);
+        channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", server.activeLocalPort())
+                        .usePlaintext()
+                        .maxInboundMessageSize(Integer.MAX_VALUE)
+                        .build();
+    }
+
+    @AfterEach
+    void disconnect() {
+        channel.shutdownNow();
+        http.shutdownNow();
+    }
+
+    /** Armeria serves the first call of a connection, and the fast path the following ones. */
+    private KVGrpc.KVBlockingStub stub(boolean fastPath) {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+        if (fastPath) {
+            var _ = kv.put(PutRequest.getDefaultInstance());
+        }
+        return kv.withDeadlineAfter(1, TimeUnit.MINUTES);
+    }
+
+    private static RangeRequest request(int pairs, int failing) {
+        return RangeRequest.newBuilder().setLimit(pairs).setRevision(failing).build();
+    }
+
+    private HttpRequest.Builder json(String path, String body) {
+        return HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + server.activeLocalPort() + path))
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+    }
+
+    private static void awaitRelease() throws InterruptedException {
+        assertThat(RELEASED.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void grpcClientReceivesOneMessage(boolean fastPath) throws Exception {
+        assertThat(stub(fastPath).range(request(20, 0))).isEqualTo(whole(20));
+        awaitRelease();
+    }
+
+    @Test
+    void compressedRequestGetsItsResponse() throws Exception {
+        assertThat(stub(true).withCompression("gzip").range(request(20, 0))).isEqualTo(whole(20));
+        awaitRelease();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void faultInTheMiddleEndsOnlyThatCall(boolean fastPath) throws Exception {
+        KVGrpc.KVBlockingStub kv = stub(fastPath);
+        assertThatThrownBy(() -> kv.range(request(20, 10)))
+                .hasMessage("UNAVAILABLE: cannot load 10");
+        awaitRelease();
+        assertThat(kv.range(request(5, 0))).isEqualTo(whole(5));
+        awaitRelease();
+    }
+
+    @Test
+    void streamKeepsTheOrderOfWholeAndStreamedMessages() throws Exception {
+        List<RangeResponse> received = new ArrayList<>();
+        stub(false)
+                .rangeStream(request(9, 0))
+                .forEachRemaining(chunk -> received.add(chunk.getRangeResponse()));
+        assertThat(received).containsExactly(whole(1), whole(9), whole(2), whole(9));
+        awaitRelease();
+        awaitRelease();
+    }
+
+    @Test
+    void jsonIsTheTextOfTheWholeMessage() throws Exception {
+        HttpResponse<String> response =
+                http.send(
+                        json("/v3/kv/range", "{\"limit\":20}").build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(response.body()).isEqualTo(JsonEncoding.PRINTER.print(whole(20)));
+        awaitRelease();
+    }
+
+    @Test
+    void webSocketReceivesOneMessage() throws Exception {
+        CompletableFuture<String> message = new CompletableFuture<>();
+        WebSocket.Listener listener =
+                new WebSocket.Listener() {
+                    private final StringBuilder text = new StringBuilder();
+
+                    @Override
+                    public CompletionStage<?> onText(
+                            WebSocket socket, CharSequence part, boolean last) {
+                        text.append(part);
+                        if (last) {
+                            message.complete(text.toString());
+                        }
+                        socket.request(1);
+                        return CompletableFuture.completedFuture(last);
+                    }
+                };
+        URI uri = URI.create("ws://127.0.0.1:" + server.activeLocalPort() + "/v3/kv/range");
+        WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
+        socket.sendText("{\"limit\":20}", true).join();
+        assertThat(message.get(1, TimeUnit.MINUTES))
+                .isEqualTo(JsonEncoding.PRINTER.print(whole(20)));
+        awaitRelease();
+    }
+
+    @Test
+    void jsonFaultBeforeTheFirstPieceIsAnErrorResponse() throws Exception {
+        HttpResponse<String> response =
+                http.send(
+                        json("/v3/kv/range", "{\"limit\":20,\"revision\":1}").build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("cannot load 1");
+        awaitRelease();
+    }
+
+    @Test
+    void jsonFaultInTheMiddleBreaksTheResponse() throws Exception {
+        HttpRequest request = json("/v3/kv/range", "{\"limit\":20,\"revision\":10}").build();
+        assertThatThrownBy(() -> http.send(request, HttpResponse.BodyHandlers.ofString()))
+                .isInstanceOf(IOException.class);
+        awaitRelease();
+    }
+
+    @Test
+    void deadlineReleasesTheSourceOfAClientThatDoesNotRead() throws Exception {
+        HttpRequest request =
+                json("/v3/kv/range", "{\"limit\":30000}").header("grpc-timeout", "1S").build();
+        try (InputStream _ = http.send(request, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+            awaitRelease();
+            assertThat(LOADED.get()).as("pairs loaded for the socket's buffers").isLessThan(1000);
+        }
+    }
+
+    @Test
+    void disconnectReleasesTheSource() throws Exception {
+        HttpRequest request = json("/v3/kv/range", "{\"limit\":30000}").build();
+        http.send(request, HttpResponse.BodyHandlers.ofInputStream()).body().close();
+        awaitRelease();
+        assertThat(LOADED.get()).isLessThan(1000);
+    }
+
+    private static KeyValue pair(int index) {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k" + index))
+                .setValue(VALUE)
+                .build();
+    }
+
+    private static RangeResponse whole(int pairs) {
+        RangeResponse.Builder response = RangeResponse.newBuilder().setCount(pairs);
+        for (int i = 0; i < pairs; i++) {
+            response.addKvs(pair(i));
+        }
+        return response.build();
+    }
+
+    private record Pairs(int count, long failing) implements MessageLayout.Elements {
+        @Override
+        public int bytes(int index) {
+            return pair(index).getSerializedSize();
+        }
+
+        @Override
+        public Message load(int index) {
+            LOADED.incrementAndGet();
+            if (index > 0 && index == failing) {
+                throw new IllegalStateException("cannot load " + index);
+            }
+            return pair(index);
+        }
+    }
+
+    private static final class PairService extends KVGrpc.KVImplBase {
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> out) {
+            out.onNext(PutResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+            streamed(layout(request)).sendTo(out);
+            out.onCompleted();
+        }
+
+        @Override
+        public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
+            for (int pairs = 1; pairs <= 2; pairs++) {
+                out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(whole(pairs)).build());
+                streamed(
+                                new MessageLayout(RangeStreamResponse.getDescriptor())
+                                        .addNested(1, List.of(layout(request))))
+                        .sendTo(out);
+            }
+            out.onCompleted();
+        }
+
+        private static MessageLayout layout(RangeRequest request) {
+            return new MessageLayout(RangeResponse.getDescriptor())
+                    .addElements(
+                            RangeResponse.KVS_FIELD_NUMBER,
+                            new Pairs((int) request.getLimit(), request.getRevision()))
+                    .addFields(RangeResponse.newBuilder().setCount(request.getLimit()).build());
+        }
+
+        private static StreamedMessage streamed(MessageLayout layout) {
+            return new StreamedMessage(
+                    layout,
+                    ENCODERS,
+                    fault -> Status.UNAVAILABLE.withDescription(fault.getMessage()),
+                    RELEASED::release);
+        }
+    }
+}
