@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.storage.MachinePosition;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
      * @param index the entry's log index; 0 for the initial state
      * @param term the entry's term; 0 for the initial state
      */
-    record Position(long index, long term) {
+    record Position(long index, long term) implements MachinePosition {
         /** The position of the initial state. */
         public static final Position NONE = new Position(0, 0);
     }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * data that is never modified in place.
  *
  * <p>Equal states must produce equal bytes on every member, because an interrupted download resumes
- * from any other member that has a snapshot of the same index.
+ * from any other member that has a snapshot of the same index. A {@link DurableStateMachine} is
+ * exempt from this.
  */
 public interface Image extends AutoCloseable {
     /**
@@ -49,10 +50,11 @@ public interface Image extends AutoCloseable {
 
     /**
      * Returns a snapshot that consists of {@code header} followed by {@code body}. {@link
-     * Loader#withHeader} separates them again. Closing the result closes {@code body}.
+     * Loader#withHeader} separates them again. Closing the result closes {@code body}. The result
+     * is a {@link SeekableImage} if {@code body} is one.
      */
     static Image withHeader(Bytes header, Image body) {
-        return new PrefixedSnapshot.PrefixingImage(header, body);
+        return PrefixedSnapshot.prefix(header, body);
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.apply.SeekablePrefix;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -17,15 +19,25 @@ final class PrefixedSnapshot {
     private PrefixedSnapshot() {}
 
     /** Produces the header's length (4 bytes, big-endian), the header, and then the body. */
-    static final class PrefixingImage implements Image {
+    static Image prefix(Bytes header, Image body) {
+        ByteBuffer bytes = ByteBuffer.allocate(LENGTH_BYTES + header.size()).putInt(header.size());
+        header.writeTo(bytes);
+        Bytes prefix = Bytes.owned(bytes.array());
+        Image stream = new PrefixingImage(prefix, body);
+        return body instanceof SeekableImage seekable
+                ? new SeekablePrefix(
+                        List.of(new SeekablePrefix.Piece(prefix.size(), () -> prefix)),
+                        seekable,
+                        stream)
+                : stream;
+    }
+
+    private static final class PrefixingImage implements Image {
         private final Image header;
         private final Image body;
 
-        PrefixingImage(Bytes header, Image body) {
-            ByteBuffer bytes =
-                    ByteBuffer.allocate(LENGTH_BYTES + header.size()).putInt(header.size());
-            header.writeTo(bytes);
-            this.header = Image.of(Bytes.owned(bytes.array()));
+        PrefixingImage(Bytes prefix, Image body) {
+            this.header = Image.of(prefix);
             this.body = body;
         }
 

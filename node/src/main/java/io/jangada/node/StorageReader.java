@@ -10,6 +10,7 @@ import io.jangada.node.storage.Manifest;
 import io.jangada.raft.Bytes;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -44,9 +45,22 @@ public final class StorageReader {
     }
 
     /**
-     * Loads the newest snapshot into {@code machine}, and reports a finding if that throws.
+     * Returns the index up to which a {@link DurableStateMachine} must have stored the entries:
+     * that of the newest snapshot if it is a checkpoint, and otherwise 0.
+     */
+    public long checkpointIndex() throws IOException {
+        List<Manifest> all = inspection.snapshots();
+        return !all.isEmpty() && inspection.isCheckpoint(disk, all.getLast())
+                ? all.getLast().index()
+                : 0;
+    }
+
+    /**
+     * Loads the newest snapshot into {@code machine}, and reports a finding if that throws. A
+     * {@linkplain #checkpointIndex checkpoint} is only checked, since it has nothing for the
+     * machine.
      *
-     * @return whether there is a snapshot and it was loaded
+     * @return whether there is a full snapshot and it was loaded
      */
     public boolean loadNewestSnapshot(StateMachine<?> machine, Consumer<Finding> findings)
             throws IOException {
@@ -54,11 +68,12 @@ public final class StorageReader {
             return false;
         }
         Manifest newest = inspection.snapshots().getLast();
+        boolean full = checkpointIndex() == 0;
         try {
-            Loader loader = Loader.ofMember(machine.restorer());
+            Loader loader = Loader.ofMember(full ? machine.restorer() : Loader.whole(none -> {}));
             if (inspection.readSnapshot(disk, newest, loader::take)) {
                 loader.end();
-                return true;
+                return full;
             }
         } catch (RuntimeException malformed) {
             findings.accept(

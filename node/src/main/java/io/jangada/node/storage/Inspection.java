@@ -26,7 +26,7 @@ import java.util.function.ObjLongConsumer;
  *     not count, and a snapshot may replace the log; null if the log was not read
  * @param members the latest readable cluster configuration; null if that is the initial one
  * @param hides whether a later configuration exists, or may exist, that cannot be read
- * @param snapshots the usable snapshots, oldest first
+ * @param snapshots the usable snapshots and {@linkplain #isCheckpoint checkpoints}, oldest first
  * @param segments the number of segment files, including preallocated ones
  * @param bytes the total size of the identity, vote, segment and snapshot files
  * @param findings the problems found
@@ -190,7 +190,7 @@ public record Inspection(
         StorageId storageId = reader.identity().content().storageId();
         List<Manifest> all = reader.snapshotInventory().complete;
         for (Manifest manifest : all.subList(0, Math.max(0, all.size() - 1))) {
-            SnapshotFiles snapshotFiles = new SnapshotFiles(manifest.index(), manifest.term());
+            SnapshotFiles snapshotFiles = reader.snapshotInventory().filesOf(manifest);
             int corruptChunk = snapshotFiles.firstCorruptChunk(disk, storageId, manifest);
             if (corruptChunk >= 0) {
                 findings.add(
@@ -198,6 +198,22 @@ public record Inspection(
                         snapshotFiles.corruptChunkMessage(manifest, corruptChunk)
                                 + "; this is not the newest snapshot");
             }
+        }
+    }
+
+    /**
+     * Returns whether one of {@link #snapshots} is a checkpoint: it holds only the member's own
+     * state, and relies on a durable state machine that has stored the entries up to its index.
+     *
+     * @param disk the disk that was given to {@link #of}
+     */
+    public boolean isCheckpoint(Disk disk, Manifest manifest) throws IOException {
+        SnapshotFiles files = new SnapshotFiles(manifest.index(), manifest.term());
+        try {
+            return disk.list().contains(files.manifestFile())
+                    && files.readManifest(disk, readStorageId(disk)).checkpoint();
+        } catch (RecoveryException | MetadataBlock.NewerFormatException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
         }
     }
 
@@ -215,7 +231,8 @@ public record Inspection(
         } catch (RecoveryException | MetadataBlock.NewerFormatException unreadable) {
             return false;
         }
-        SnapshotFiles snapshotFiles = new SnapshotFiles(manifest.index(), manifest.term());
+        SnapshotFiles snapshotFiles =
+                new SnapshotFiles(manifest.index(), manifest.term(), isCheckpoint(disk, manifest));
         for (int number = 0; number < manifest.chunks(); number++) {
             ByteBuffer chunk = snapshotFiles.readVerifiedChunk(disk, storageId, manifest, number);
             if (chunk == null) {

@@ -30,6 +30,7 @@ public final class Journal implements AutoCloseable {
     private final RecoveryTailWriter.OpenedWal opened;
     private final WalEntryCache entryCache;
     private final SuspectEntries suspects;
+    private final @Nullable MachinePosition machinePosition;
 
     /** The last index of the log, including suspect entries. */
     private long last;
@@ -47,7 +48,9 @@ public final class Journal implements AutoCloseable {
             Limits limits,
             RecoveryTailWriter.OpenedWal opened,
             Entries log,
-            long suspectFrom) {
+            long suspectFrom,
+            @Nullable MachinePosition machinePosition) {
+        this.machinePosition = machinePosition;
         this.disk = disk;
         this.limits = limits;
         this.opened = opened;
@@ -97,6 +100,23 @@ public final class Journal implements AutoCloseable {
                         disk, storageId, latch, nanoTime, limits.chunkBytes(), opened.snapshots());
         lanes = new Lanes(appender, votes, preallocator, compactor, fetcher, snapshots);
         listener.due(Lane.PREPARE);
+    }
+
+    /**
+     * The position of the durable state machine that {@link Recovery} opened, or null if it opened
+     * none. May be called before {@link #start}.
+     */
+    public @Nullable MachinePosition machinePosition() {
+        return machinePosition;
+    }
+
+    /**
+     * Whether the newest snapshot that {@link Recovery} found usable is a checkpoint. May be called
+     * before {@link #start}.
+     */
+    public boolean recoveredFromCheckpoint() {
+        Manifest newest = opened.snapshots().newest();
+        return newest != null && opened.snapshots().filesOf(newest).checkpoint();
     }
 
     private Lanes lanes() {

@@ -30,7 +30,11 @@ public record Manifest(
     /** The maximum number of chunks; 64 GiB of data with chunks of 1 MiB. */
     public static final int CHUNKS_MAX = 64 << 10;
 
+    /** The format of a full snapshot's manifest, which is the only one that members exchange. */
     static final int VERSION = 1;
+
+    /** The same layout for a checkpoint. A release that would take it for a snapshot refuses it. */
+    static final int CHECKPOINT_VERSION = 2;
 
     /** The largest chunk size that {@link #decode} accepts. */
     private static final int CHUNK_BYTES_MAX = 16 << 20;
@@ -84,9 +88,13 @@ public record Manifest(
 
     /** Encodes this manifest, with a checksum, for the disk or the network. */
     public Bytes encode() {
+        return encode(VERSION);
+    }
+
+    Bytes encode(int version) {
         ByteBuffer target =
                 ByteBuffer.allocate(HEADER_BYTES + members.size() + 4 * checksums.size() + 4);
-        target.putInt(MAGIC).putShort((short) VERSION).putShort((short) 0);
+        target.putInt(MAGIC).putShort((short) version).putShort((short) 0);
         target.putLong(index).putLong(term).putLong(bytes);
         target.putInt(chunkBytes).putInt(members.size()).putInt(checksums.size());
         int all = target.position();
@@ -111,8 +119,12 @@ public record Manifest(
 
     /** Decodes a manifest; returns null if it is corrupt or has an unknown format version. */
     public static @Nullable Manifest decode(Bytes encoded) {
+        return decode(encoded, VERSION);
+    }
+
+    static @Nullable Manifest decode(Bytes encoded, int version) {
         ByteBuffer source = ByteBuffer.wrap(encoded.toArray());
-        if (version(source) != VERSION || source.limit() < HEADER_BYTES + 4) {
+        if (version(source) != version || source.limit() < HEADER_BYTES + 4) {
             return null;
         }
         int membersBytes = source.getInt(36);

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Crash recovery: opens a member's directory, creating it if it is new, repairs what is safe to
@@ -14,7 +16,7 @@ import java.util.List;
  * <p>Recovery first fsyncs and reads every file and makes all decisions, without changing anything.
  * It then takes these steps, each durable before the next: it increments the boot epoch, rewrites
  * the vote, copies the records with no proof of an fsync into a new segment, and deletes the files
- * that this segment replaces. Both methods block the calling thread.
+ * that this segment replaces. All methods block the calling thread.
  */
 public final class Recovery {
     private final Disk disk;
@@ -22,6 +24,7 @@ public final class Recovery {
     private final boolean alone;
     private final Limits limits;
     private final @Nullable NewCluster newCluster;
+    private final @Nullable Supplier<? extends MachinePosition> openMachine;
     private final FindingCollector findings = new FindingCollector();
     private List<String> files = List.of();
 
@@ -30,7 +33,9 @@ public final class Recovery {
             Identity expected,
             boolean alone,
             Limits limits,
-            @Nullable NewCluster newCluster) {
+            @Nullable NewCluster newCluster,
+            @Nullable Supplier<? extends MachinePosition> openMachine) {
+        this.openMachine = openMachine;
         this.disk = disk;
         this.expected = expected;
         this.alone = alone;
@@ -50,7 +55,24 @@ public final class Recovery {
      *     and reported as suspect
      */
     public static Opening open(Disk disk, Identity expected, boolean alone, Limits limits) {
-        return run(disk, new Recovery(disk, expected, alone, limits, null));
+        return run(disk, new Recovery(disk, expected, alone, limits, null, null));
+    }
+
+    /**
+     * Like {@link #open(Disk, Identity, boolean, Limits)}, for a member with a {@code
+     * DurableStateMachine}. A checkpoint that the machine does not reach counts as a lost snapshot.
+     *
+     * @param openMachine usually {@code machine::open}. It is called at most once, when the
+     *     directory is locked and has the expected identity. If it throws, this method closes
+     *     {@code disk} and passes the exception on. The caller closes the machine in any case
+     */
+    public static Opening open(
+            Disk disk,
+            Identity expected,
+            boolean alone,
+            Limits limits,
+            Supplier<? extends MachinePosition> openMachine) {
+        return run(disk, new Recovery(disk, expected, alone, limits, null, openMachine));
     }
 
     /**
@@ -66,7 +88,23 @@ public final class Recovery {
      */
     public static Opening forceNewCluster(
             Disk disk, Identity expected, NewCluster newCluster, Limits limits) {
-        return run(disk, new Recovery(disk, expected, true, limits, newCluster));
+        return run(disk, new Recovery(disk, expected, true, limits, newCluster, null));
+    }
+
+    /**
+     * Like {@link #forceNewCluster(Disk, Identity, NewCluster, Limits)}, for a member with a {@code
+     * DurableStateMachine}. If the machine has applied entries that the log lacks, the new cluster
+     * continues from the machine's state.
+     *
+     * @param openMachine as for {@link #open(Disk, Identity, boolean, Limits, Supplier)}
+     */
+    public static Opening forceNewCluster(
+            Disk disk,
+            Identity expected,
+            NewCluster newCluster,
+            Limits limits,
+            Supplier<? extends MachinePosition> openMachine) {
+        return run(disk, new Recovery(disk, expected, true, limits, newCluster, openMachine));
     }
 
     /**
@@ -129,7 +167,11 @@ public final class Recovery {
             reader.setFiles(disk.list());
         }
         reader.readVote();
+        if (openMachine != null) {
+            reader.setMachinePosition(openMachine(openMachine));
+        }
         reader.readSnapshots();
+        reader.requireOwnMachine(alone && !forcingNewCluster);
         reader.readJournal(alone, forcingNewCluster);
         reader.requireNoRollback();
         RecoveryWriter.ReadResult found = reader.result(reader.chooseSource());
@@ -140,6 +182,19 @@ public final class Recovery {
                         new RecoveryWriter.Vote(reader.voteBlock(), reader.vote().hardState()),
                         reader.identityBlock().copy(),
                         findings);
+    }
+
+    private MachinePosition openMachine(Supplier<? extends MachinePosition> open) {
+        try {
+            return Objects.requireNonNull(open.get(), "the state machine returned no position");
+        } catch (RuntimeException | Error thrown) {
+            try {
+                disk.close();
+            } catch (IOException failure) {
+                thrown.addSuppressed(failure);
+            }
+            throw thrown;
+        }
     }
 
     static boolean isStorageFile(String file) {

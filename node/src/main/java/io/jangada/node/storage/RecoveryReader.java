@@ -23,6 +23,7 @@ final class RecoveryReader {
     private List<String> files;
     private final FindingCollector findings;
     private final WalEntryIndex entryIndex = new WalEntryIndex();
+    private @Nullable MachinePosition machine;
     private @Nullable MetadataBlock identityBlock;
     private @Nullable IdentityFile identity;
     private @Nullable MetadataBlock voteBlock;
@@ -110,9 +111,34 @@ final class RecoveryReader {
         voteBlock = block;
     }
 
+    /** Sets the position of a durable state machine. Without one, every checkpoint is trusted. */
+    void setMachinePosition(MachinePosition position) {
+        machine = position;
+    }
+
+    /**
+     * Refuses a state machine that has applied entries although this member never has. Every
+     * snapshot but a seed, and every entry of a sole member, follows a durable term.
+     */
+    void requireOwnMachine(boolean alone) throws RecoveryException {
+        boolean neverApplied =
+                identity().content().identity().bootEpoch() == 0
+                        || (vote().hardState().currentTerm() == 0
+                                && (alone || snapshotInventory().newestManifest != null));
+        if (machine != null && machine.index() > 0 && neverApplied) {
+            throw new RecoveryException(
+                    "the state machine has stored the entries up to index "
+                            + machine.index()
+                            + ", but this directory is new or newly restored; delete the state"
+                            + " machine's data, or use the directory that belongs to it");
+        }
+    }
+
     void readSnapshots() throws IOException, MetadataBlock.NewerFormatException {
+        long machineIndex = machine == null ? Long.MAX_VALUE : machine.index();
         snapshotInventory =
-                SnapshotInventory.read(disk, identity().content().storageId(), files, findings);
+                SnapshotInventory.read(
+                        disk, identity().content().storageId(), files, machineIndex, findings);
     }
 
     /**
@@ -205,17 +231,23 @@ final class RecoveryReader {
     RecoverySource chooseSource() throws RecoveryException {
         WalReplayer log = replay();
         RecoverySource source = log.chooseSource();
+        String machineBehind = describeMachineBehind();
         if (source != RecoverySource.REFUSE && source != RecoverySource.LOST) {
+            if (machineBehind != null) {
+                findings.add(Finding.Effect.NOTED, machineBehind + "; the rest is applied again");
+            }
             return source;
         }
         String why =
                 snapshotInventory().corruptionMessages.isEmpty()
                         ? "a snapshot is missing"
                         : String.join("; ", snapshotInventory().corruptionMessages);
+        why = machineBehind == null ? why : machineBehind;
         why += ": the log starts after index " + (log.log().first() - 1);
         if (source == RecoverySource.REFUSE) {
+            String missing = machineBehind == null ? "the file" : "the state machine's data";
             throw new RecoveryException(
-                    why + "; put the file back, or restore the directory from a backup");
+                    why + "; put " + missing + " back, or restore the directory from a backup");
         }
         if (log.suspectFrom() <= log.log().last()) {
             throw new RecoveryException(
@@ -232,6 +264,19 @@ final class RecoveryReader {
         return source;
     }
 
+    /** Null unless the state machine lacks entries that a checkpoint relies on. */
+    private @Nullable String describeMachineBehind() {
+        List<SnapshotFiles> unreached = snapshotInventory().unreached;
+        if (machine == null || unreached.isEmpty()) {
+            return null;
+        }
+        return "the state machine has stored the entries up to index %d, but %s relies on those up to %d"
+                .formatted(
+                        machine.index(),
+                        unreached.getLast().dataFile(),
+                        unreached.getLast().index());
+    }
+
     /** The result of all steps, once they have succeeded. */
     RecoveryWriter.ReadResult result(RecoverySource source) {
         return new RecoveryWriter.ReadResult(
@@ -242,7 +287,8 @@ final class RecoveryReader {
                 entryIndex,
                 requireRead(boundaries),
                 snapshotInventory(),
-                source);
+                source,
+                machine);
     }
 
     IdentityFile identity() {

@@ -49,7 +49,7 @@ final class RecoveryTailWriter {
             long voteSequence,
             WalEntryIndex entryIndex,
             WalSegmentBoundaries boundaries,
-            List<Manifest> snapshots) {}
+            SnapshotInventory snapshots) {}
 
     /** One record to be written. */
     record TailRecord(WalRecordType type, long index, long term, Bytes payload) {}

@@ -35,6 +35,7 @@ final class RecoveryWriter {
     private final @Nullable Manifest snapshot;
     private final RecoverySource source;
     private final @Nullable NewCluster newCluster;
+    private final @Nullable MachinePosition machine;
 
     /** A blank segment that is left for the next start. */
     private @Nullable WalSegment reserve;
@@ -64,6 +65,7 @@ final class RecoveryWriter {
         this.boundaries = found.boundaries;
         this.snapshotInventory = found.snapshotInventory;
         this.source = found.source;
+        this.machine = found.machine;
         this.newCluster = newCluster;
         this.snapshot = source == RecoverySource.LOST ? null : snapshotInventory.newest();
     }
@@ -74,6 +76,7 @@ final class RecoveryWriter {
      * @param lastSegmentStart the log position at the start of the last segment
      * @param tail the records kept from the last segment
      * @param entryIndex the index of the entries in the earlier segments
+     * @param machine the position of a durable state machine; null for any other
      */
     record ReadResult(
             RecoverySegmentReader.Result segments,
@@ -83,7 +86,8 @@ final class RecoveryWriter {
             WalEntryIndex entryIndex,
             WalSegmentBoundaries boundaries,
             SnapshotInventory snapshotInventory,
-            RecoverySource source) {}
+            RecoverySource source,
+            @Nullable MachinePosition machine) {}
 
     /** The vote as it was read. */
     record Vote(MetadataBlock block, HardState hardState) {}
@@ -97,6 +101,9 @@ final class RecoveryWriter {
         HardState hardState = withLogTerm(vote.hardState(), log, replay.prevTerm());
         saveSideFile();
         snapshotInventory.clean();
+        if (source != RecoverySource.LOST) { // Otherwise the operator may yet put the data back.
+            snapshotInventory.deleteUnreached();
+        }
         incrementBootEpoch(identityPlace);
         long sequence = rewriteVote(vote.block(), hardState);
         TailSplit kept = splitLastSegment();
@@ -123,9 +130,9 @@ final class RecoveryWriter {
                         sequence,
                         entryIndex,
                         boundaries,
-                        snapshotInventory.complete);
+                        snapshotInventory);
         return new Opening.Recovered(
-                new Journal(disk, limits, opened, log, replay.suspectFrom()),
+                new Journal(disk, limits, opened, log, replay.suspectFrom(), machine),
                 identity.content().identity(),
                 hardState,
                 log,
@@ -175,6 +182,9 @@ final class RecoveryWriter {
         Members members = newCluster.members().apply(replay.members());
         Payload payload = Payload.of(members);
         long term = 1 + Math.max(vote.currentTerm(), lastTerm(replay.log(), replay.prevTerm()));
+        if (machine != null) { // It may have applied entries of a term that was not durable yet.
+            term = Math.max(term, machine.term() + 1);
+        }
         replay.appendConfiguration(term, members, payload.size());
         long index = replay.log().last();
         items.add(

@@ -11,10 +11,14 @@ import java.util.List;
 /**
  * Names, reads and writes the two files of one snapshot: the data file with its chunks, and the
  * manifest in two copies. A snapshot exists only once its manifest does.
+ *
+ * <p>A checkpoint's data file has a name of its own, so that renaming the manifest replaces a full
+ * snapshot with a checkpoint of the same index atomically.
  */
-record SnapshotFiles(long index, long term) {
+record SnapshotFiles(long index, long term, boolean checkpoint) {
     static final String PART_SUFFIX = ".part";
     private static final String DATA_PREFIX = "snapshot-";
+    private static final String CHECKPOINT_PREFIX = "checkpoint-";
     private static final String MANIFEST_PREFIX = "manifest-";
     static final String TMP_SUFFIX = ".tmp";
 
@@ -24,8 +28,17 @@ record SnapshotFiles(long index, long term) {
     /** Size of the header of each manifest copy: cluster id, incarnation, copy number, length. */
     private static final int COPY_HEADER_BYTES = 24;
 
+    /** The files of a full snapshot. */
+    SnapshotFiles(long index, long term) {
+        this(index, term, false);
+    }
+
+    SnapshotFiles withCheckpoint(boolean isCheckpoint) {
+        return new SnapshotFiles(index, term, isCheckpoint);
+    }
+
     String dataFile() {
-        return DATA_PREFIX + name();
+        return (checkpoint ? CHECKPOINT_PREFIX : DATA_PREFIX) + name();
     }
 
     String partialFile() {
@@ -45,13 +58,15 @@ record SnapshotFiles(long index, long term) {
     }
 
     static boolean isSnapshotFile(String file) {
-        return file.startsWith(DATA_PREFIX) || file.startsWith(MANIFEST_PREFIX);
+        return file.startsWith(DATA_PREFIX)
+                || file.startsWith(CHECKPOINT_PREFIX)
+                || file.startsWith(MANIFEST_PREFIX);
     }
 
     /** The snapshot whose manifest is {@code file}, or null for any other file. */
     static @Nullable SnapshotFiles ofManifest(String file) {
         return file.startsWith(MANIFEST_PREFIX)
-                ? of(file.substring(MANIFEST_PREFIX.length()))
+                ? of(file.substring(MANIFEST_PREFIX.length()), false)
                 : null;
     }
 
@@ -59,20 +74,23 @@ record SnapshotFiles(long index, long term) {
      * The snapshot whose complete or partial data file is {@code file}, or null for any other file.
      */
     static @Nullable SnapshotFiles ofData(String file) {
-        if (!file.startsWith(DATA_PREFIX)) {
+        boolean checkpoint = file.startsWith(CHECKPOINT_PREFIX);
+        String prefix = checkpoint ? CHECKPOINT_PREFIX : DATA_PREFIX;
+        if (!file.startsWith(prefix)) {
             return null;
         }
         int end = file.length() - (file.endsWith(PART_SUFFIX) ? PART_SUFFIX.length() : 0);
-        return of(file.substring(DATA_PREFIX.length(), end));
+        return of(file.substring(prefix.length(), end), checkpoint);
     }
 
-    private static @Nullable SnapshotFiles of(String name) {
+    private static @Nullable SnapshotFiles of(String name, boolean checkpoint) {
         if (!name.matches("[0-9a-f]{16}-[0-9a-f]{16}")) {
             return null;
         }
         return new SnapshotFiles(
                 Long.parseUnsignedLong(name.substring(0, 16), 16),
-                Long.parseUnsignedLong(name.substring(17), 16));
+                Long.parseUnsignedLong(name.substring(17), 16),
+                checkpoint);
     }
 
     /** The distance in bytes between the starts of two chunks in the data file. */
@@ -146,7 +164,8 @@ record SnapshotFiles(long index, long term) {
      * Writes and fsyncs both copies of the manifest in a temporary file, then renames it durably.
      */
     void publish(Disk disk, StorageId storageId, Manifest manifest) throws IOException {
-        Bytes encoded = manifest.encode();
+        Bytes encoded =
+                manifest.encode(checkpoint ? Manifest.CHECKPOINT_VERSION : Manifest.VERSION);
         int bytes = copyBytes(encoded.size());
         disk.create(temporaryManifestFile(), 2L * bytes);
         for (int copyNumber = 0; copyNumber < 2; copyNumber++) {
@@ -178,23 +197,32 @@ record SnapshotFiles(long index, long term) {
      *
      * @param manifest null if both copies are corrupt
      * @param corruptCopy the number of the corrupt copy; negative if both are intact
+     * @param checkpoint whether the manifest is that of a checkpoint
      */
-    record ManifestCopies(@Nullable Manifest manifest, int corruptCopy) {}
+    record ManifestCopies(@Nullable Manifest manifest, int corruptCopy, boolean checkpoint) {}
+
+    private record Copy(Manifest manifest, boolean checkpoint) {}
 
     ManifestCopies readManifest(Disk disk, StorageId storageId)
             throws IOException, MetadataBlock.NewerFormatException {
         long size = disk.size(manifestFile());
         long bytes = size / 2;
         if (size == 0 || size % (2 * WalLayout.BLOCK) != 0 || bytes > 1 << 20) {
-            return new ManifestCopies(null, 0);
+            return new ManifestCopies(null, 0, false);
         }
-        Manifest first = readCopy(disk, storageId, 0, (int) bytes);
-        Manifest second = readCopy(disk, storageId, 1, (int) bytes);
+        Copy first = readCopy(disk, storageId, 0, (int) bytes);
+        Copy second = readCopy(disk, storageId, 1, (int) bytes);
+        Copy intact = first == null ? second : first;
+        if (intact == null) {
+            return new ManifestCopies(null, 0, false);
+        }
         return new ManifestCopies(
-                first == null ? second : first, first == null ? 0 : second == null ? 1 : -1);
+                intact.manifest(),
+                first == null ? 0 : second == null ? 1 : -1,
+                intact.checkpoint());
     }
 
-    private @Nullable Manifest readCopy(Disk disk, StorageId storageId, int copyNumber, int bytes)
+    private @Nullable Copy readCopy(Disk disk, StorageId storageId, int copyNumber, int bytes)
             throws MetadataBlock.NewerFormatException {
         ByteBuffer copy = ByteBuffer.allocate(bytes);
         try {
@@ -214,12 +242,14 @@ record SnapshotFiles(long index, long term) {
         }
         Bytes encoded = Bytes.copyOf(copy.slice(COPY_HEADER_BYTES, length));
         int version = Manifest.version(copy.slice(COPY_HEADER_BYTES, length));
-        if (version > Manifest.VERSION) {
-            throw new MetadataBlock.NewerFormatException(manifestFile(), version, Manifest.VERSION);
+        if (version > Manifest.CHECKPOINT_VERSION) {
+            throw new MetadataBlock.NewerFormatException(
+                    manifestFile(), version, Manifest.CHECKPOINT_VERSION);
         }
-        Manifest manifest = Manifest.decode(encoded);
-        boolean ours = manifest != null && manifest.index() == index && manifest.term() == term;
-        return ours ? manifest : null;
+        Manifest manifest = version == 0 ? null : Manifest.decode(encoded, version);
+        return manifest != null && manifest.index() == index && manifest.term() == term
+                ? new Copy(manifest, version == Manifest.CHECKPOINT_VERSION)
+                : null;
     }
 
     /**
@@ -227,7 +257,8 @@ record SnapshotFiles(long index, long term) {
      * those of any snapshot that was set aside earlier.
      */
     void setAside(Disk disk) throws IOException {
-        List<String> own = List.of(manifestFile(), dataFile());
+        List<String> own =
+                List.of(manifestFile(), dataFile(), withCheckpoint(!checkpoint).dataFile());
         for (String file : disk.list()) {
             if (own.contains(file)) {
                 disk.rename(file, CORRUPT_PREFIX + file);

@@ -21,6 +21,12 @@ final class SnapshotInventory {
     /** One line for each corrupt snapshot, naming the file. */
     final List<String> corruptionMessages = new ArrayList<>();
 
+    /** The checkpoints that are of no use, because the state machine lacks their entries. */
+    final List<SnapshotFiles> unreached = new ArrayList<>();
+
+    /** The files of the readable manifests that belong to checkpoints. */
+    private final List<SnapshotFiles> checkpoints = new ArrayList<>();
+
     private final Disk disk;
     private final StorageId storageId;
     private final List<SnapshotFiles> corrupt = new ArrayList<>();
@@ -33,8 +39,15 @@ final class SnapshotInventory {
         this.storageId = storageId;
     }
 
+    /**
+     * @param machineIndex the last index that the state machine has stored by itself
+     */
     static SnapshotInventory read(
-            Disk disk, StorageId storageId, List<String> files, FindingCollector findings)
+            Disk disk,
+            StorageId storageId,
+            List<String> files,
+            long machineIndex,
+            FindingCollector findings)
             throws IOException, MetadataBlock.NewerFormatException {
         SnapshotInventory inventory = new SnapshotInventory(disk, storageId);
         for (String file : files) {
@@ -44,6 +57,7 @@ final class SnapshotInventory {
             }
         }
         inventory.complete.sort(Comparator.comparingLong(Manifest::index));
+        inventory.excludeCheckpointsAfter(machineIndex);
         inventory.verify();
         for (String file : files) {
             inventory.classifyLeftover(file, files);
@@ -54,13 +68,27 @@ final class SnapshotInventory {
         return inventory;
     }
 
+    private void excludeCheckpointsAfter(long machineIndex) {
+        for (Manifest manifest : List.copyOf(complete)) {
+            if (filesOf(manifest).checkpoint() && manifest.index() > machineIndex) {
+                unreached.add(filesOf(manifest));
+                complete.remove(manifest);
+            }
+        }
+    }
+
+    SnapshotFiles filesOf(Manifest manifest) {
+        SnapshotFiles files = new SnapshotFiles(manifest.index(), manifest.term(), true);
+        return files.withCheckpoint(checkpoints.contains(files));
+    }
+
     /**
      * Verifies every chunk of the newest snapshot, falling back on older ones until one is intact.
      */
     private void verify() {
         while (!complete.isEmpty()) {
             Manifest newest = complete.getLast();
-            SnapshotFiles snapshot = new SnapshotFiles(newest.index(), newest.term());
+            SnapshotFiles snapshot = filesOf(newest);
             int corruptChunk = snapshot.firstCorruptChunk(disk, storageId, newest);
             if (corruptChunk < 0) {
                 return;
@@ -72,10 +100,13 @@ final class SnapshotInventory {
         }
     }
 
-    private void checkSnapshot(
-            SnapshotFiles snapshot, List<String> files, FindingCollector findings)
+    private void checkSnapshot(SnapshotFiles named, List<String> files, FindingCollector findings)
             throws IOException, MetadataBlock.NewerFormatException {
-        SnapshotFiles.ManifestCopies copies = snapshot.readManifest(disk, storageId);
+        SnapshotFiles.ManifestCopies copies = named.readManifest(disk, storageId);
+        SnapshotFiles snapshot = named.withCheckpoint(copies.checkpoint());
+        if (snapshot.checkpoint()) {
+            checkpoints.add(snapshot);
+        }
         Manifest manifest = copies.manifest();
         if (manifest == null) {
             corrupt.add(snapshot);
@@ -120,13 +151,18 @@ final class SnapshotInventory {
             return;
         }
         boolean part = file.equals(data.partialFile());
-        boolean exists = !part && files.contains(data.manifestFile());
+        boolean hasManifest = !part && files.contains(data.manifestFile());
+        boolean exists =
+                hasManifest && data.checkpoint() == checkpoints.contains(data.withCheckpoint(true));
         Manifest newest = newest();
         boolean superseded = newest != null && data.index() <= newest.index();
         if (exists) {
             return;
         }
-        if (superseded || (part && files.contains(data.dataFile()))) {
+        if (superseded
+                || hasManifest
+                || data.checkpoint()
+                || (part && files.contains(data.dataFile()))) {
             obsolete.add(file);
         } else if (!part) {
             orphans.add(data);
@@ -137,12 +173,20 @@ final class SnapshotInventory {
         return complete.isEmpty() ? null : complete.getLast();
     }
 
+    /** Deletes the checkpoints that the state machine does not reach. */
+    void deleteUnreached() throws IOException {
+        for (SnapshotFiles checkpoint : unreached) {
+            checkpoint.delete(disk);
+        }
+        unreached.clear();
+    }
+
     /**
      * Rewrites corrupt manifest copies, sets corrupt snapshots aside, and deletes obsolete files.
      */
     void clean() throws IOException {
         for (Manifest manifest : manifestsToRewrite) {
-            new SnapshotFiles(manifest.index(), manifest.term()).publish(disk, storageId, manifest);
+            filesOf(manifest).publish(disk, storageId, manifest);
         }
         for (SnapshotFiles snapshot : corrupt) {
             snapshot.setAside(disk);

@@ -19,6 +19,9 @@ import java.util.function.LongSupplier;
  * once its data has been fsynced and verified and its manifest has been fsynced and renamed; until
  * then none of it is served or loaded. A full disk only aborts the snapshot in progress (R15); any
  * other I/O error fails the journal.
+ *
+ * <p>A <em>checkpoint</em> is a snapshot without the content of the state machine, which has stored
+ * that by itself. It is of no use to a peer.
  */
 public final class Snapshots {
     /** An old snapshot is not deleted until this long after its last read. */
@@ -29,6 +32,7 @@ public final class Snapshots {
     private final FailStopLatch latch;
     private final LongSupplier nanoTime;
     private final int chunkBytes;
+    private final SnapshotInventory recovered;
     private final List<StoredSnapshot> stored = new ArrayList<>();
     private @Nullable SnapshotDraft draft;
 
@@ -38,13 +42,16 @@ public final class Snapshots {
             FailStopLatch latch,
             LongSupplier nanoTime,
             int chunkBytes,
-            List<Manifest> complete) {
+            SnapshotInventory recovered) {
         this.disk = disk;
         this.storageId = storageId;
         this.latch = latch;
         this.nanoTime = nanoTime;
         this.chunkBytes = chunkBytes;
-        complete.forEach(manifest -> stored.add(new StoredSnapshot(manifest)));
+        this.recovered = recovered;
+        for (Manifest manifest : recovered.complete) {
+            stored.add(new StoredSnapshot(manifest, recovered.filesOf(manifest)));
+        }
     }
 
     /** A complete snapshot. */
@@ -56,9 +63,9 @@ public final class Snapshots {
         boolean read;
         long lastReadNanos;
 
-        StoredSnapshot(Manifest manifest) {
+        StoredSnapshot(Manifest manifest, SnapshotFiles files) {
             this.manifest = manifest;
-            this.files = new SnapshotFiles(manifest.index(), manifest.term());
+            this.files = files;
         }
 
         boolean isVerified() {
@@ -130,17 +137,41 @@ public final class Snapshots {
      * @throws IllegalStateException unless {@code index} is above that of {@link #newest}
      */
     public Outcome begin(long index, long term, Bytes members) {
+        return begin(new SnapshotFiles(index, term), members);
+    }
+
+    /**
+     * Like {@link #begin}, for a checkpoint. It may replace a full snapshot of the same index.
+     *
+     * @throws IllegalStateException unless {@link #isNewer} holds
+     */
+    public Outcome beginCheckpoint(long index, long term, Bytes members) {
+        return begin(new SnapshotFiles(index, term, true), members);
+    }
+
+    /** Whether a local snapshot or checkpoint at {@code index} would supersede {@link #newest}. */
+    public boolean isNewer(long index, boolean checkpoint) {
         Manifest newest = newest();
-        if (newest != null && index <= newest.index()) {
+        return newest == null
+                || index > newest.index()
+                || (index == newest.index() && checkpoint && !isCheckpoint(newest));
+    }
+
+    /** Whether {@code manifest} is that of a checkpoint in this store. */
+    public boolean isCheckpoint(Manifest manifest) {
+        return find(new SnapshotFiles(manifest.index(), manifest.term(), true)) != null;
+    }
+
+    private Outcome begin(SnapshotFiles files, Bytes members) {
+        Manifest newest = newest();
+        if (newest != null && !isNewer(files.index(), files.checkpoint())) {
             throw new IllegalStateException(
                     "a new snapshot needs an index above %d, got %d"
-                            .formatted(newest.index(), index));
+                            .formatted(newest.index(), files.index()));
         }
         return guarded(() -> {
             discardIncomplete(null);
-            draft =
-                    new SnapshotDraft(
-                            disk, storageId, new SnapshotFiles(index, term), members, chunkBytes);
+            draft = new SnapshotDraft(disk, storageId, files, members, chunkBytes);
             disk.create(draft.files.partialFile(), 0);
             return Outcome.DONE;
         });
@@ -247,6 +278,7 @@ public final class Snapshots {
     /** Deletes the files of all incomplete snapshots, except the partial data of {@code spared}. */
     private void discardIncomplete(@Nullable SnapshotFiles spared) throws IOException {
         draft = null;
+        recovered.deleteUnreached();
         boolean deleted = false;
         for (String file : disk.list()) {
             SnapshotFiles data = SnapshotFiles.ofData(file);
@@ -304,11 +336,16 @@ public final class Snapshots {
             }
             if (publishes) {
                 draft = null;
-                stored.removeIf(
-                        snapshot -> snapshot.files.equals(open.files)); // replaces a corrupt one
-                StoredSnapshot fresh = new StoredSnapshot(expected);
+                // It may replace a corrupt one, or one of the other kind.
+                StoredSnapshot replaced = find(expected.index(), expected.term());
+                stored.remove(replaced);
+                StoredSnapshot fresh = new StoredSnapshot(expected, open.files);
                 fresh.verifiedChunks.set(0, expected.chunks());
                 stored.add(fresh);
+                if (replaced != null && !replaced.files.equals(open.files)) {
+                    disk.delete(replaced.files.dataFile());
+                    disk.forceDirectory();
+                }
             }
             return publishes ? Outcome.MORE : Outcome.DONE;
         });
@@ -320,6 +357,13 @@ public final class Snapshots {
      */
     public Outcome deleteSuperseded() {
         return guarded(() -> removeOneSuperseded(true));
+    }
+
+    /** Whether the newest snapshot is a checkpoint, and a full one that it supersedes remains. */
+    public boolean hasFullSnapshotBeforeCheckpoint() {
+        return stored.size() > 1
+                && stored.getLast().files.checkpoint()
+                && stored.stream().anyMatch(snapshot -> !snapshot.files.checkpoint());
     }
 
     /** Removes one older snapshot, provided that the newest has been verified completely. */
@@ -363,7 +407,7 @@ public final class Snapshots {
      * restore from it.
      */
     public Chunk chunk(long index, long term, int number) {
-        StoredSnapshot snapshot = find(new SnapshotFiles(index, term));
+        StoredSnapshot snapshot = find(index, term);
         if (snapshot == null || number < 0 || number >= snapshot.manifest.chunks()) {
             return new Chunk.Gone();
         }
@@ -385,8 +429,14 @@ public final class Snapshots {
 
     /** Returns the manifest of a complete snapshot that is not known to be corrupt, or null. */
     public @Nullable Manifest manifest(long index, long term) {
-        StoredSnapshot snapshot = find(new SnapshotFiles(index, term));
+        StoredSnapshot snapshot = find(index, term);
         return snapshot == null || snapshot.corrupt ? null : snapshot.manifest;
+    }
+
+    /** Finds the snapshot or the checkpoint; there is at most one of them. */
+    private @Nullable StoredSnapshot find(long index, long term) {
+        StoredSnapshot full = find(new SnapshotFiles(index, term));
+        return full != null ? full : find(new SnapshotFiles(index, term, true));
     }
 
     private @Nullable StoredSnapshot find(SnapshotFiles files) {
