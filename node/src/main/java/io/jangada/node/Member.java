@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.DurableMachineAdapter;
 import io.jangada.node.internal.apply.Fragment;
 import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.NodeState;
@@ -10,6 +11,7 @@ import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.FollowerTracker;
 import io.jangada.node.internal.driver.LatencyReporter;
+import io.jangada.node.internal.driver.LogRebase;
 import io.jangada.node.internal.driver.SlowDiskDetector;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -18,6 +20,7 @@ import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.RaftStepper;
 import io.jangada.node.internal.session.SessionReply;
+import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -25,6 +28,7 @@ import io.jangada.node.session.SessionObserver;
 import io.jangada.node.session.SessionStats;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.MachinePosition;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
@@ -47,6 +51,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -154,7 +159,7 @@ public final class Member<R> {
         long boot = chance.bits();
         this.applier =
                 new Applier<>(
-                        machine,
+                        adapt(machine, journal, state),
                         proposals,
                         reads,
                         config.self(),
@@ -180,9 +185,23 @@ public final class Member<R> {
                         instruments.probes());
         RaftStepper recorder = config.blackBoxBytes() == 0 ? RaftStepper.OFF : flightRecorder;
         journal.start(new JournalEvents(), clock::now);
+        SnapshotExporter exporter =
+                applier.durable() == null
+                        ? null
+                        : new SnapshotExporter(
+                                journal.disk(),
+                                journal.snapshots().chunkBytes(),
+                                config.snapshots().bytesPerSecond(),
+                                inbox,
+                                wakes.snapshot());
         this.snapshotWorker =
                 new SnapshotWorker(
-                        journal.snapshots(), config.snapshots(), clock, inbox, wakes.snapshot());
+                        journal.snapshots(),
+                        config.snapshots(),
+                        clock,
+                        inbox,
+                        wakes.snapshot(),
+                        exporter);
         Driver.Dependencies<R> parts =
                 new Driver.Dependencies<>(
                         config,
@@ -201,12 +220,44 @@ public final class Member<R> {
                         List.of(queries.queue(), indexWaiters.queue()),
                         snapshotWorker,
                         snapshot,
+                        LogRebase.endsWithForcedConfiguration(storage.log(), storage.prevTerm()),
                         slowDisk,
                         stop);
         this.driver = new Driver<>(parts);
         this.metrics = new NodeMetrics(driver, parts, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
         this.sessions = new SessionProposer<>(this, applier.sessions().hasCodec());
+    }
+
+    private static <R> StateMachine<R> adapt(
+            StateMachine<R> machine, Journal journal, NodeState state) {
+        requireFits(machine, journal);
+        MachinePosition stored = journal.machinePosition();
+        return machine instanceof DurableStateMachine<R> durable && stored != null
+                ? new DurableMachineAdapter<>(
+                        durable,
+                        new DurableStateMachine.Position(stored.index(), stored.term()),
+                        state)
+                : machine;
+    }
+
+    /** Checks that the storage was opened for this kind of state machine. */
+    static void requireFits(StateMachine<?> machine, Journal journal) {
+        String name = machine.getClass().getName();
+        MachinePosition stored = journal.machinePosition();
+        if (machine instanceof DurableStateMachine) {
+            if (stored == null) {
+                throw new IllegalArgumentException(
+                        name
+                                + " is a DurableStateMachine, so pass its open method to"
+                                + " Recovery.open");
+            }
+        } else if (journal.recoveredFromCheckpoint() || (stored != null && stored.index() > 0)) {
+            throw new IllegalArgumentException(
+                    "the data directory belongs to a DurableStateMachine, but "
+                            + name
+                            + " is none");
+        }
     }
 
     private static DriverInbox inbox(Config config, Runnable wake) {
@@ -563,7 +614,22 @@ public final class Member<R> {
 
     /** Returns the part that applies committed entries. It makes all calls to the state machine. */
     public Part applier() {
-        return this::applyAndQuery;
+        return new Part() {
+            @Override
+            public boolean turn() {
+                return applyAndQuery();
+            }
+
+            @Override
+            public long patience(long usual) {
+                return applier.patience(usual);
+            }
+        };
+    }
+
+    /** See {@link Applier#flushMachine}. A member that has failed does not flush. */
+    @Nullable BooleanSupplier flushMachine() {
+        return isStopped() ? null : applier.flushMachine();
     }
 
     private boolean applyAndQuery() {

@@ -11,6 +11,7 @@ import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.node.session.SessionStats;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -41,6 +42,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -75,6 +78,11 @@ public final class Node<R> implements AutoCloseable {
 
     /** How often the snapshot worker checks its rate limits and request timeouts. */
     private static final long SNAPSHOT_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
+    private static final long CLOSE_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long FLUSH_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final Config config;
     private final Member<R> member;
@@ -162,12 +170,17 @@ public final class Node<R> implements AutoCloseable {
                 Identity.expected(
                         1, config.self(), Chance.system().bits(), members.voters().toString());
         boolean singleMember = members.all().size() == 1;
-        return switch (Recovery.open(
-                FileDisk.open(directory), identity, singleMember, Limits.DEFAULT)) {
+        Disk disk = FileDisk.open(directory);
+        Opening opening =
+                machine instanceof DurableStateMachine<R> durable
+                        ? Recovery.open(disk, identity, singleMember, Limits.DEFAULT, durable::open)
+                        : Recovery.open(disk, identity, singleMember, Limits.DEFAULT);
+        return switch (opening) {
             case Opening.Refused(var reason) -> throw new IOException(reason);
             case Opening.Recovered storage -> {
                 Transport transport;
                 try {
+                    Member.requireFits(machine, storage.journal());
                     transport = network.apply(storage.identity());
                 } catch (RuntimeException failure) {
                     storage.journal().close();
@@ -447,6 +460,8 @@ public final class Node<R> implements AutoCloseable {
      * {@link SnapshotPolicy} allows. The future completes when a durable snapshot contains
      * everything that this member had applied before the call.
      *
+     * <p>For a {@link DurableStateMachine} it flushes the machine and writes only a checkpoint.
+     *
      * <p>If a snapshot is being written or downloaded, the call waits for it, and writes another
      * only if that one is too old. Concurrent calls share a snapshot.
      *
@@ -646,6 +661,30 @@ public final class Node<R> implements AutoCloseable {
         close();
     }
 
+    /** Spares the next start a replay. The log has everything, so a failure loses nothing. */
+    private void flushMachine() {
+        try {
+            BooleanSupplier flushed = member.flushMachine();
+            long deadline = System.nanoTime() + CLOSE_FLUSH_NANOS;
+            while (flushed != null
+                    && !flushed.getAsBoolean()
+                    && !Thread.currentThread().isInterrupted()) {
+                if (System.nanoTime() - deadline >= 0) {
+                    log(
+                            "the state machine did not flush within 10 s; the next start applies"
+                                    + " the rest again");
+                    return;
+                }
+                LockSupport.parkNanos(FLUSH_POLL_NANOS);
+            }
+        } catch (RuntimeException failure) {
+            LOG.log(
+                    Level.WARNING,
+                    "flushing the state machine failed; the next start applies the rest again",
+                    failure);
+        }
+    }
+
     private static void log(String what) {
         LOG.log(Level.INFO, what);
     }
@@ -653,7 +692,8 @@ public final class Node<R> implements AutoCloseable {
     /**
      * Stops the member without transferring leadership, waits for its threads, and closes its
      * transport and files. Acknowledged commands are durable, and pending requests fail with {@link
-     * Reason#STOPPED}.
+     * Reason#STOPPED}. It flushes a {@link DurableStateMachine}, waiting for at most ten seconds;
+     * close that machine afterwards.
      *
      * <p>A second call returns at once without waiting for the first, because the first may be
      * waiting for the second caller's thread.
@@ -668,6 +708,7 @@ public final class Node<R> implements AutoCloseable {
         try {
             transport.close();
             threads.stop();
+            flushMachine();
             interrupted |= Thread.interrupted();
             member.close();
             log.flush();

@@ -66,7 +66,7 @@ public final class HeapDisk implements Disk {
     public int read(String file, long position, ByteBuffer target) throws IOException {
         byte[] bytes = file(file);
         int count = (int) Math.min(target.remaining(), Math.max(0, bytes.length - position));
-        target.put(bytes, (int) position, count);
+        target.put(bytes, (int) Math.min(position, bytes.length), count);
         return count;
     }
 

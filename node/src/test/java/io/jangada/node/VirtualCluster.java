@@ -5,6 +5,7 @@ import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Bytes;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A test cluster: complete members on one thread, with virtual time and a virtual network. */
 public final class VirtualCluster {
@@ -41,6 +43,11 @@ public final class VirtualCluster {
         public final ServerId id;
         public final HeapDisk disk;
         public final Counter counter = new Counter();
+
+        /** The state machine and its files, which are used only in a durable cluster. */
+        final DurableCounter machine;
+
+        final DurableCounter.Storage storage;
         public final SimulatedPartThread driver = new SimulatedPartThread();
         public final Member<Long> member;
         final @Nullable BootGuard guard;
@@ -69,19 +76,28 @@ public final class VirtualCluster {
         /** While false, the member commits entries but applies none. */
         boolean applying = true;
 
+        /** While false, the snapshot thread stalls. */
+        boolean servingSnapshots = true;
+
         private VirtualMember(ServerId id, HeapDisk disk) {
+            this(id, disk, new DurableCounter.Storage());
+        }
+
+        private VirtualMember(ServerId id, HeapDisk disk, DurableCounter.Storage stored) {
+            this.storage = stored;
+            this.machine = new DurableCounter(counter, stored);
             this.id = id;
             this.disk = disk;
             counter.codec = codec;
             disk.reopen(() -> now);
-            Opening.Recovered storage = recover(disk, id);
+            Opening.Recovered storage = recover(disk, id, machine);
             Clock clock = () -> readClock(id);
             this.guard = guarded ? openGuard(storage) : null;
             this.member =
                     new Member<>(
                             config(id),
                             storage,
-                            counter,
+                            durable ? machine : counter,
                             new VirtualTransport(id, reportedConfigurations, leader, guard),
                             clock,
                             new SeededRandomSource(),
@@ -118,7 +134,7 @@ public final class VirtualCluster {
                 worked |= !stalled && member.disk(lane).turn();
             }
             worked |= applying && member.applier().turn();
-            worked |= member.snapshotWorker().turn();
+            worked |= servingSnapshots && member.snapshotWorker().turn();
             if (!recorderStalled) {
                 worked |= member.flightRecorder().turn();
             }
@@ -186,7 +202,9 @@ public final class VirtualCluster {
 
         @Override
         public boolean send(ServerId to, Frame frame) {
-            if (partitioned.contains(self) || partitioned.contains(to)) {
+            if (partitioned.contains(self)
+                    || partitioned.contains(to)
+                    || lost.test(frame.message())) {
                 return true;
             }
             if (frame.message() instanceof Message.TimeoutNow && loseTransfers) {
@@ -313,8 +331,18 @@ public final class VirtualCluster {
     /** If set, responses to forwarded membership changes are dropped. */
     boolean loseChangeResponses;
 
+    /** The messages to drop. */
+    Predicate<Message> lost = _ -> false;
+
+    /** If set, a member of a durable cluster that starts forces a new cluster. */
+    boolean forcing;
+
+    private final boolean durable;
     private final Settings core;
-    private final SnapshotPolicy snapshots;
+
+    /** The policy of members that start from now on. */
+    SnapshotPolicy snapshots;
+
     private long now;
 
     /** The apply limit for members that start from now on, or 0 for the default. */
@@ -330,14 +358,21 @@ public final class VirtualCluster {
     }
 
     public VirtualCluster(long seed, int size, Settings core) {
-        this(seed, size, core, SnapshotPolicy.DEFAULT);
+        this(seed, size, core, SnapshotPolicy.DEFAULT, false);
     }
 
     VirtualCluster(long seed, int size, SnapshotPolicy snapshots) {
-        this(seed, size, Settings.of(30, 150), snapshots);
+        this(seed, size, Settings.of(30, 150), snapshots, false);
     }
 
-    private VirtualCluster(long seed, int size, Settings core, SnapshotPolicy snapshots) {
+    /** Returns a cluster whose members have a {@link DurableCounter}. */
+    static VirtualCluster durable(long seed, int size, SnapshotPolicy snapshots) {
+        return new VirtualCluster(seed, size, Settings.of(30, 150), snapshots, true);
+    }
+
+    private VirtualCluster(
+            long seed, int size, Settings core, SnapshotPolicy snapshots, boolean durable) {
+        this.durable = durable;
         this.core = core;
         this.snapshots = snapshots;
         this.random = new Random(seed);
@@ -429,9 +464,19 @@ public final class VirtualCluster {
         return priorities.getOrDefault(id, 0);
     }
 
-    private Opening.Recovered recover(HeapDisk disk, ServerId id) {
+    private Opening.Recovered recover(HeapDisk disk, ServerId id, DurableCounter machine) {
         Identity identity = Identity.expected(7, id, 1 + random.nextLong(1000), "test");
-        return switch (Recovery.open(disk, identity, members.voters().size() == 1, LIMITS)) {
+        boolean alone = members.voters().size() == 1;
+        Opening opening;
+        if (forcing) {
+            NewCluster next = new NewCluster(8, _ -> Members.of(id));
+            opening = Recovery.forceNewCluster(disk, identity, next, LIMITS, machine::open);
+        } else if (durable) {
+            opening = Recovery.open(disk, identity, alone, LIMITS, machine::open);
+        } else {
+            opening = Recovery.open(disk, identity, alone, LIMITS);
+        }
+        return switch (opening) {
             case Opening.Refused(String reason) -> throw new AssertionError(reason);
             case Opening.Recovered recovered -> recovered;
         };
@@ -484,9 +529,13 @@ public final class VirtualCluster {
     /** Restarts a member from its disk, as after a process crash: the page cache survives. */
     VirtualMember restart(VirtualMember old) {
         old.member.close();
-        VirtualMember again = new VirtualMember(old.id, old.disk);
-        running.put(old.id, again);
-        return again;
+        return start(old.id, old.disk, old.storage);
+    }
+
+    VirtualMember start(ServerId id, HeapDisk disk, DurableCounter.Storage storage) {
+        VirtualMember started = new VirtualMember(id, disk, storage);
+        running.put(id, started);
+        return started;
     }
 
     /** Runs until the condition holds, and fails after a minute of virtual time. */

@@ -1,6 +1,8 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Loader;
@@ -22,16 +24,22 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Applies committed entries to the state machine, in order and exactly once, on the apply thread.
@@ -47,7 +55,11 @@ public final class Applier<R> implements Part {
     /** An item of the work queue. Items are processed in order. */
     private sealed interface Work {}
 
-    private record EntryBatch(long first, List<Payload> payloads) implements Work {}
+    /** {@code terms} gives the term at an index, but only for a durable state machine. */
+    private record EntryBatch(long first, List<Payload> payloads, LongUnaryOperator terms)
+            implements Work {}
+
+    private record Rebase(Snapshot checkpoint) implements Work {}
 
     private record Restore(SnapshotChunkQueue chunks) implements Work {}
 
@@ -72,6 +84,11 @@ public final class Applier<R> implements Part {
     }
 
     private final StateMachine<R> machine;
+
+    /** Both are null unless the state machine is durable. The first is then {@link #machine}. */
+    private final @Nullable DurableMachineAdapter<R> durable;
+
+    private final @Nullable Checkpointer checkpointer;
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
     private final ServerId self;
@@ -127,7 +144,17 @@ public final class Applier<R> implements Part {
             Runnable wake) {
         this.state = state;
         this.machine = machine;
-        this.sessions = new SessionApplier<>(machine, state.sessions());
+        if (machine instanceof DurableMachineAdapter<R> adapter) {
+            this.durable = adapter;
+            this.checkpointer = new Checkpointer(adapter, inbox, wake, this::withOwnState);
+            this.sessions =
+                    new SessionApplier<>(
+                            adapter.machine(), state.sessions(), adapter.savedResults());
+        } else {
+            this.durable = null;
+            this.checkpointer = null;
+            this.sessions = new SessionApplier<>(machine, state.sessions());
+        }
         this.proposals = proposals;
         this.reads = reads;
         this.self = self;
@@ -138,8 +165,25 @@ public final class Applier<R> implements Part {
     }
 
     /** Queues committed payloads, the first of which has index {@code first}. Driver thread. */
-    public void apply(long first, List<Payload> payloads) {
-        enqueue(new EntryBatch(first, payloads));
+    public void apply(long first, List<Payload> payloads, LongUnaryOperator termAt) {
+        long[] terms = new long[durable == null ? 0 : payloads.size()];
+        Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
+        enqueue(new EntryBatch(first, payloads, index -> terms[(int) (index - first)]));
+    }
+
+    /** Queues the capture of a checkpoint that replaces a sole member's log. Driver thread. */
+    public void rebase(Snapshot checkpoint) {
+        enqueue(new Rebase(checkpoint));
+    }
+
+    /** Null unless the state machine is durable. */
+    public @Nullable DurableMachineAdapter<R> durable() {
+        return durable;
+    }
+
+    /** Null unless the state machine is durable. */
+    public @Nullable Checkpointer checkpointer() {
+        return checkpointer;
     }
 
     /** Queues a restore from the snapshot that the given queue delivers. Driver thread. */
@@ -211,7 +255,30 @@ public final class Applier<R> implements Part {
      * only, between two turns.
      */
     boolean isStateReadable() {
-        return restorer == null && !failed && !stopped;
+        return restorer == null && !failed && !stopped && !isReplaying();
+    }
+
+    private boolean isReplaying() {
+        return durable != null && durable.isReplaying();
+    }
+
+    /**
+     * Starts a flush of a durable machine after the last turn. Returns whether it is complete, or
+     * null if there is nothing to flush.
+     */
+    public @Nullable BooleanSupplier flushMachine() {
+        if (durable == null || failed || restorer != null || !durable.machine().isDurable()) {
+            return null;
+        }
+        DurableStateMachine<R> target = durable.machine();
+        boolean unused = durable.commitIfNewlyDurable();
+        target.flush();
+        return () -> target.durableIndex() >= lastApplied;
+    }
+
+    @Override
+    public long patience(long usualNanos) {
+        return checkpointer == null ? usualNanos : checkpointer.patience(usualNanos);
     }
 
     /** The value of {@link StateMachine#linger} after the last batch. */
@@ -261,6 +328,7 @@ public final class Applier<R> implements Part {
             if (restorer == null && !stopped) {
                 setActivity(Activity.MAINTAINING, lastApplied);
                 worked |= machine.maintain();
+                worked |= takeCheckpoints();
             }
         } catch (RuntimeException | VirtualMachineError thrown) {
             failed = true;
@@ -289,7 +357,8 @@ public final class Applier<R> implements Part {
 
     private static boolean isLibraryRefusal(Throwable thrown) {
         return thrown instanceof UnsupportedVersionException
-                || thrown instanceof MissingCodecException;
+                || thrown instanceof MissingCodecException
+                || thrown instanceof MachineMismatchException;
     }
 
     private void setActivity(Activity next, long index) {
@@ -313,7 +382,40 @@ public final class Applier<R> implements Part {
                 yield !stopped;
             }
             case Restore(SnapshotChunkQueue chunks) -> restoreNextChunk(chunks);
+            case Rebase(Snapshot checkpoint) -> {
+                captureRebase(checkpoint);
+                yield true;
+            }
         };
+    }
+
+    /**
+     * The member's own state is that of an older snapshot, so its sessions would run a request a
+     * second time. They end instead, which clients have to expect anyway.
+     */
+    private void captureRebase(Snapshot checkpoint) {
+        setActivity(Activity.SNAPSHOTTING, checkpoint.lastIncludedIndex());
+        queue.remove();
+        state.sessions().restore(Bytes.EMPTY);
+        fragments = new FragmentAssembler();
+        Objects.requireNonNull(checkpointer)
+                .captureAt(
+                        new Position(
+                                checkpoint.lastIncludedIndex(), checkpoint.lastIncludedTerm()));
+    }
+
+    private boolean takeCheckpoints() {
+        setActivity(Activity.SNAPSHOTTING, lastApplied);
+        return checkpointer != null && checkpointer.turn(lastApplied);
+    }
+
+    private IntFunction<Loader> machineRestorer(SnapshotChunkQueue chunks) {
+        DurableMachineAdapter<R> adapter = durable;
+        if (adapter != null) {
+            return version -> adapter.restorer(chunks, version);
+        }
+        Loader loader = machine.restorer();
+        return version -> loader;
     }
 
     private boolean restoreNextChunk(SnapshotChunkQueue chunks) {
@@ -321,7 +423,7 @@ public final class Applier<R> implements Part {
         if (restorer == null) {
             Loader envelope =
                     SnapshotEnvelope.unwrap(
-                            machine.restorer(),
+                            machineRestorer(chunks),
                             snapshotTrigger,
                             state,
                             table -> deduplication = table);
@@ -342,6 +444,10 @@ public final class Applier<R> implements Part {
         state.onConfiguration(chunks.snapshot().members());
         if (state.clusterVersion() > ClusterVersion.INITIAL) {
             machine.clusterVersionRaised(state.clusterVersion());
+        }
+        if (durable != null && checkpointer != null) {
+            durable.onEntryApplied(chunks.index(), chunks.snapshot().lastIncludedTerm());
+            checkpointer.onRestored();
         }
         queue.remove();
         // The snapshot may contain proposals of this member. They were applied, but their results
@@ -367,6 +473,10 @@ public final class Applier<R> implements Part {
         }
         try {
             for (CompletableFuture<ImageOutcome> each : requests) {
+                if (isReplaying()) {
+                    each.complete(new ImageOutcome.Refused(Reason.BEHIND));
+                    continue;
+                }
                 Image image = machine.snapshot();
                 each.complete(
                         image == null
@@ -379,16 +489,22 @@ public final class Applier<R> implements Part {
     }
 
     private void reportSnapshot() {
+        if (durable != null
+                && checkpointer != null
+                && (durable.isDurable() || durable.machine().isDurable())) {
+            checkpointer.requestCheckpoint();
+            boolean unused = checkpointer.turn(lastApplied);
+            return;
+        }
         Image image = machine.snapshot();
         inbox.report(
                 new DriverInbox.SnapshotCaptured(
-                        lastApplied,
-                        image == null
-                                ? null
-                                : FragmentSnapshot.wrap(
-                                        fragments,
-                                        SnapshotEnvelope.wrap(
-                                                snapshotTrigger, deduplication, state, image))));
+                        lastApplied, image == null ? null : withOwnState(image)));
+    }
+
+    private Image withOwnState(Image image) {
+        return FragmentSnapshot.wrap(
+                fragments, SnapshotEnvelope.wrap(snapshotTrigger, deduplication, state, image));
     }
 
     /**
@@ -427,12 +543,15 @@ public final class Applier<R> implements Part {
                 setActivity(Activity.APPLYING, ++index);
                 bytes += payload.size();
                 apply(index, payload, completions);
+                if (durable != null) {
+                    durable.onEntryApplied(index, batch.terms().applyAsLong(index));
+                }
                 snapshotDue = snapshotTrigger.recordEntry(payload.size(), machine);
             }
             queue.remove();
             if (done < batch.payloads().size()) {
                 List<Payload> rest = batch.payloads().subList(done, batch.payloads().size());
-                queue.addFirst(new EntryBatch(index + 1, rest));
+                queue.addFirst(new EntryBatch(index + 1, rest, batch.terms()));
             }
         }
         if (stopped) {
@@ -448,6 +567,8 @@ public final class Applier<R> implements Part {
         if (snapshotDue) {
             setActivity(Activity.SNAPSHOTTING, index);
             reportSnapshot();
+        } else {
+            boolean unused = takeCheckpoints();
         }
         return true;
     }
@@ -502,6 +623,9 @@ public final class Applier<R> implements Part {
             return;
         }
         fragments.onCommand(id);
+        if (durable != null && isOwn(id)) {
+            durable.requireCoversStored(index - 1);
+        }
         if (id.session()) {
             applySessionCommand(index, id, command, completions);
             return;
@@ -564,6 +688,11 @@ public final class Applier<R> implements Part {
             WaitingRead next = nextReadable();
             if (next == null) {
                 return;
+            }
+            if (durable != null && durable.isReplaying()) {
+                reads.complete(next.batch(), new ReadOutcome.Refused(Reason.STOPPED));
+                setActivity(Activity.PUBLISHING, lastApplied);
+                durable.requireCoversStored(next.readIndex());
             }
             reads.complete(next.batch(), new ReadOutcome.Ready(lastApplied));
         }

@@ -2,6 +2,7 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.SeekableImage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -21,7 +23,21 @@ public final class FragmentSnapshot {
 
     /** Copies no payload; the thread that reads the result encodes one fragment at a time. */
     static Image wrap(FragmentAssembler assembler, Image envelope) {
-        Iterator<FragmentAssembler.Held> fragments = assembler.held().iterator();
+        List<FragmentAssembler.Held> held = assembler.held();
+        Image stream = stream(held.iterator(), envelope);
+        return envelope instanceof SeekableImage seekable
+                ? new SeekablePrefix(
+                        held.stream().map(FragmentSnapshot::piece).toList(), seekable, stream)
+                : stream;
+    }
+
+    private static SeekablePrefix.Piece piece(FragmentAssembler.Held held) {
+        int payloadBytes = Fragment.HEADER_BYTES + held.fragment().part().size();
+        return new SeekablePrefix.Piece(
+                Integer.BYTES + Long.BYTES + payloadBytes, () -> encode(held));
+    }
+
+    private static Image stream(Iterator<FragmentAssembler.Held> fragments, Image envelope) {
         return new Image() {
             @Override
             public @Nullable Bytes next() {

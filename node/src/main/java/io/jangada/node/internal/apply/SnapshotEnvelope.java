@@ -5,10 +5,14 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Wraps a state machine's snapshot with the member's own replicated state: the snapshot counters,
@@ -69,9 +73,16 @@ public final class SnapshotEnvelope {
             SnapshotTrigger trigger,
             NodeState state,
             Consumer<DeduplicationTable> onTable) {
-        return new VersionCheck(
-                state,
-                Loader.withHeader(header -> restore(header, trigger, state, onTable), machine));
+        return unwrap(version -> machine, trigger, state, onTable);
+    }
+
+    /** Creates the machine's restorer from the cluster version, once the header has been read. */
+    public static Loader unwrap(
+            IntFunction<Loader> machine,
+            SnapshotTrigger trigger,
+            NodeState state,
+            Consumer<DeduplicationTable> onTable) {
+        return new VersionCheck(state, header -> restore(header, trigger, state, onTable), machine);
     }
 
     private static void restore(
@@ -125,6 +136,33 @@ public final class SnapshotEnvelope {
         }
     }
 
+    /** Creates its restorer at the first call. */
+    private static final class LazyLoader implements Loader {
+        private final Supplier<Loader> factory;
+        private @Nullable Loader loader;
+
+        LazyLoader(Supplier<Loader> factory) {
+            this.factory = factory;
+        }
+
+        private Loader loader() {
+            if (loader == null) {
+                loader = factory.get();
+            }
+            return loader;
+        }
+
+        @Override
+        public void take(Bytes chunk) {
+            loader().take(chunk);
+        }
+
+        @Override
+        public void end() {
+            loader().end();
+        }
+    }
+
     /**
      * Refuses a snapshot of an unsupported cluster version at its first bytes, before the state
      * machine can fail on a format that it does not know. Every format from 2 on starts alike.
@@ -136,10 +174,11 @@ public final class SnapshotEnvelope {
         private final ByteBuffer start = ByteBuffer.allocate(VERSION_OFFSET + Integer.BYTES);
         private final NodeState state;
         private final Loader next;
+        private int version = ClusterVersion.INITIAL;
 
-        VersionCheck(NodeState state, Loader next) {
+        VersionCheck(NodeState state, Consumer<Bytes> header, IntFunction<Loader> machine) {
             this.state = state;
-            this.next = next;
+            this.next = Loader.withHeader(header, new LazyLoader(() -> machine.apply(version)));
         }
 
         @Override
@@ -147,7 +186,8 @@ public final class SnapshotEnvelope {
             if (start.hasRemaining()) {
                 chunk.slice(0, Math.min(chunk.size(), start.remaining())).writeTo(start);
                 if (!start.hasRemaining() && start.get(FORMAT_OFFSET) >= SECTIONED_FORMAT) {
-                    state.requireSupported(start.getInt(VERSION_OFFSET));
+                    version = start.getInt(VERSION_OFFSET);
+                    state.requireSupported(version);
                 }
             }
             next.take(chunk);

@@ -19,12 +19,20 @@ public final class SnapshotTrigger {
 
     private static final int SNAPSHOT_SIZE_DIVISOR = 16;
 
+    /** A start reads the log since the last checkpoint, and a checkpoint is cheap. */
+    private static final long CHECKPOINT_BYTES = 32L << 20;
+
     private final SnapshotPolicy policy;
     private long bytes;
     private long entries;
 
     public SnapshotTrigger(SnapshotPolicy policy) {
         this.policy = policy;
+    }
+
+    /** The bytes of log between two snapshots, or between two checkpoints if {@code durable}. */
+    public static long intervalBytes(SnapshotPolicy policy, boolean durable) {
+        return durable ? Math.min(policy.bytes(), CHECKPOINT_BYTES) : policy.bytes();
     }
 
     /**
@@ -35,8 +43,10 @@ public final class SnapshotTrigger {
     public boolean recordEntry(int payloadBytes, StateMachine<?> machine) {
         bytes += payloadBytes + ENTRY_OVERHEAD_BYTES;
         entries++;
+        boolean durable =
+                machine instanceof DurableMachineAdapter<?> adapter && adapter.isDurable();
         boolean snapshotDue =
-                bytes >= policy.bytes()
+                bytes >= intervalBytes(policy, durable)
                         || (entries >= policy.entries()
                                 && bytes >= machine.snapshotBytes() / SNAPSHOT_SIZE_DIVISOR);
         if (snapshotDue) {

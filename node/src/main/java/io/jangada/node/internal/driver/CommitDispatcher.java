@@ -24,6 +24,7 @@ final class CommitDispatcher<R> {
     private final Applier<R> applier;
     private final DriverInbox inbox;
     private final Config config;
+    private final LongUnaryOperator termAt;
     private volatile long commitIndex;
     private long dispatchedIndex;
     private long unappliedBytes;
@@ -36,7 +37,13 @@ final class CommitDispatcher<R> {
 
     /** Starts after {@code index}; the applier receives everything up to there as a snapshot. */
     CommitDispatcher(
-            Journal journal, Applier<R> applier, DriverInbox inbox, Config config, long index) {
+            Journal journal,
+            Applier<R> applier,
+            DriverInbox inbox,
+            Config config,
+            LongUnaryOperator termAt,
+            long index) {
+        this.termAt = termAt;
         this.commitIndex = index;
         this.dispatchedIndex = index;
         this.journal = journal;
@@ -110,7 +117,7 @@ final class CommitDispatcher<R> {
      * Passes on entries that were read from disk, after checking their terms against the core's
      * log.
      */
-    void onFetched(DriverInbox.FetchedToApply event, LongUnaryOperator term) {
+    void onFetched(DriverInbox.FetchedToApply event) {
         if (event.restoreCount() != restoreCount) {
             return;
         }
@@ -120,7 +127,7 @@ final class CommitDispatcher<R> {
                 "the write-ahead log lacks the committed entry at index " + event.first());
         for (long index = read.first(); index <= read.last(); index++) {
             Check.that(
-                    read.term(index) == term.applyAsLong(index),
+                    read.term(index) == termAt.applyAsLong(index),
                     "an entry read from disk has a different term than the committed entry");
         }
         fetching = false;
@@ -135,7 +142,7 @@ final class CommitDispatcher<R> {
         for (Payload payload : payloads) {
             unappliedBytes += payload.size();
         }
-        applier.apply(first, payloads);
+        applier.apply(first, payloads, termAt);
     }
 
     /** The payload bytes that were passed to the applier and are not applied yet. */

@@ -5,6 +5,8 @@ import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.storage.Journal;
 import io.jangada.raft.Status;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Decides on snapshots and log compaction by the space that the write-ahead log (WAL) occupies on
  * this member's disk.
@@ -27,6 +29,7 @@ final class DiskSpacePolicy {
     private final SnapshotPolicy policy;
     private final Journal journal;
     private final LogRetention retention;
+    private final BooleanSupplier durable;
 
     /** The snapshot index, the time and the free space at the last request. */
     private long attemptIndex = -1;
@@ -34,7 +37,12 @@ final class DiskSpacePolicy {
     private long attemptNanos;
     private long attemptUsableBytes;
 
-    DiskSpacePolicy(SnapshotPolicy policy, Journal journal, LogRetention retention) {
+    DiskSpacePolicy(
+            SnapshotPolicy policy,
+            Journal journal,
+            LogRetention retention,
+            BooleanSupplier durable) {
+        this.durable = durable;
         this.policy = policy;
         this.journal = journal;
         this.retention = retention;
@@ -102,7 +110,10 @@ final class DiskSpacePolicy {
         long diskBytes = journal.bytesBetween(snapshotIndex, applied);
         // If payload makes up most of the WAL, the snapshot trigger fires soon. Waiting for it
         // avoids two snapshots in a row, and gives all members a snapshot of the same index.
-        return diskBytes >= Math.max(policy.bytes(), JOURNAL_BYTES_MIN)
+        return diskBytes
+                        >= Math.max(
+                                SnapshotTrigger.intervalBytes(policy, durable.getAsBoolean()),
+                                JOURNAL_BYTES_MIN)
                 && retention.bytesAfter(snapshotIndex) < diskBytes - diskBytes / 4;
     }
 }

@@ -14,6 +14,7 @@ import io.jangada.node.Replay;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.MachineMismatchException;
 import io.jangada.node.internal.apply.NodeCommand;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.ProposalId;
@@ -122,6 +123,7 @@ public final class Driver<R> implements Part {
                         dependencies.applier(),
                         inbox,
                         config,
+                        raft::term,
                         dependencies.snapshot().lastIncludedIndex());
         this.latencies = dependencies.latencies();
         this.applyRequests = dependencies.applyRequests();
@@ -134,7 +136,8 @@ public final class Driver<R> implements Part {
                         dependencies.applier(),
                         commitDispatcher,
                         dependencies.snapshot(),
-                        this::requestTurn);
+                        this::requestTurn,
+                        lastTickNanos);
         snapshots.start(dependencies.snapshot(), raft.status().commitIndex());
         this.readDispatcher =
                 new ReadDispatcher(dependencies.reads(), dependencies.applier()::read, config);
@@ -181,12 +184,28 @@ public final class Driver<R> implements Part {
                         removedMembers,
                         membershipChanges::onCommitted);
         this.readmission = new ReadmissionGate(dependencies.transport().bootGuard(), raft);
+        planRebase(dependencies.forced());
         this.status = raft.status();
         this.members = raft.members();
         membership.update(raft, status.commitIndex(), clock.now());
     }
 
-    /** The driver's collaborators and initial state. */
+    private void planRebase(boolean forced) {
+        try {
+            if (readmission.mayVote()) { // Otherwise its log may end in an outdated configuration.
+                snapshots.planRebase(raft, forced);
+            }
+        } catch (MachineMismatchException mismatch) {
+            inbox.report(
+                    new DriverInbox.FatalError(String.valueOf(mismatch.getMessage()), mismatch));
+        }
+    }
+
+    /**
+     * The driver's collaborators and initial state.
+     *
+     * @param forced see {@link LogRebase#endsWithForcedConfiguration}
+     */
     public record Dependencies<R>(
             Config config,
             long boot,
@@ -204,6 +223,7 @@ public final class Driver<R> implements Part {
             List<DeadlineQueue<?>> applyRequests,
             SnapshotWorker snapshotWorker,
             Snapshot snapshot,
+            boolean forced,
             SlowDiskDetector slowDisk,
             Stop stop) {}
 
@@ -251,7 +271,11 @@ public final class Driver<R> implements Part {
     }
 
     private long untilElection(long now) {
-        return readmission.holdsElectionTimer() ? Long.MAX_VALUE : raft.untilElection(now);
+        return holdsElectionTimer() ? Long.MAX_VALUE : raft.untilElection(now);
+    }
+
+    private boolean holdsElectionTimer() {
+        return readmission.holdsElectionTimer() || snapshots.isRebasing();
     }
 
     private boolean work() {
@@ -270,7 +294,7 @@ public final class Driver<R> implements Part {
         }
         int handled = 0;
         try {
-            if ((ticked || !events.isEmpty()) && !readmission.holdsElectionTimer()) {
+            if ((ticked || !events.isEmpty()) && !holdsElectionTimer()) {
                 step(new Input.Tick(now), List.of());
             }
             if (isLeader() && !readmission.mayVote()) {
@@ -444,6 +468,8 @@ public final class Driver<R> implements Part {
             }
             case DriverInbox.SnapshotCaptured taken ->
                     snapshots.onCaptured(taken, raft, clock.now());
+            case DriverInbox.DurableEvent durable ->
+                    snapshots.onDurableEvent(durable, raft, clock.now());
             case DriverInbox.SnapshotWritten(var index) ->
                     snapshots.onWritten(index, raft, this::step);
             case DriverInbox.SnapshotCorrupt(var where) -> snapshots.onCorrupt(where);
@@ -457,8 +483,7 @@ public final class Driver<R> implements Part {
                     step(new Input.Lost(fetched.to()), List.of());
                 }
             }
-            case DriverInbox.FetchedToApply fetched ->
-                    commitDispatcher.onFetched(fetched, raft::term);
+            case DriverInbox.FetchedToApply fetched -> commitDispatcher.onFetched(fetched);
             case DriverInbox.ChangeRequested change ->
                     membershipChanges.begin(
                             change,
@@ -499,7 +524,8 @@ public final class Driver<R> implements Part {
      */
     private boolean screenMessage(ServerId from, Message message, List<Payload> payloads) {
         if (!TermValidator.isPlausible(message, raft.durableTerm())
-                || snapshots.tryHandle(from, message, payloads)
+                || snapshots.isRebasing()
+                || snapshots.tryHandle(from, message, payloads, raft, lastTickNanos)
                 || membershipChanges.tryHandle(
                         from, message, clock.now(), isLeader(), this::stepChange)) {
             return false;
@@ -634,6 +660,12 @@ public final class Driver<R> implements Part {
                 }
             }
             case Message.Forward forward -> forwarder.onSent(sender.send(to, forward, payloads));
+            case Message.InstallSnapshot offer -> {
+                Message full = snapshots.toOffer(to, offer, raft, lastTickNanos);
+                if (full != null && readmission.allows(full)) {
+                    sender.send(to, full, List.of());
+                }
+            }
             default -> {
                 if (readmission.allows(message)) {
                     sender.send(to, message, List.of());

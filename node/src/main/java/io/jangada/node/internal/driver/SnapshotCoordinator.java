@@ -5,8 +5,12 @@ import io.jangada.node.Image;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.Checkpointer;
+import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.apply.MachineMismatchException;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
@@ -25,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -47,6 +52,18 @@ final class SnapshotCoordinator<R> {
     private final DiskSpacePolicy diskSpace;
     private final SnapshotRequests requests;
 
+    /** Null unless the state machine is durable. */
+    private final @Nullable SnapshotTransfers transfers;
+
+    /** The checkpoint that has yet to replace the log; see {@link LogRebase}. */
+    private @Nullable Snapshot rebase;
+
+    private boolean capturingCheckpoint;
+    private long checkpointNotBeforeNanos;
+
+    /** A follower that has lost its snapshot while this leader's log starts at index 1. */
+    private @Nullable ServerId lostFollower;
+
     /** The snapshots that were passed to the worker, and those of them that became durable. */
     private long submittedWrites;
 
@@ -66,7 +83,7 @@ final class SnapshotCoordinator<R> {
     private long unregisteredIndex;
 
     /** A snapshot that waits until {@code term}, the current term when it was taken, is durable. */
-    private record DeferredSnapshot(long index, Image image, long term) {}
+    private record DeferredSnapshot(long index, Image image, long term, boolean checkpoint) {}
 
     /** {@code snapshot} is this member's newest snapshot. */
     SnapshotCoordinator(
@@ -76,7 +93,8 @@ final class SnapshotCoordinator<R> {
             Applier<R> applier,
             CommitDispatcher<R> commitDispatcher,
             Snapshot snapshot,
-            Runnable requestTurn) {
+            Runnable requestTurn,
+            long now) {
         this.config = config;
         this.requests = new SnapshotRequests(worker, requestTurn);
         this.journal = journal;
@@ -84,7 +102,29 @@ final class SnapshotCoordinator<R> {
         this.applier = applier;
         this.commitDispatcher = commitDispatcher;
         this.retention = new LogRetention(config.snapshots(), snapshot.lastIncludedIndex());
-        this.diskSpace = new DiskSpacePolicy(config.snapshots(), journal, retention);
+        this.diskSpace =
+                new DiskSpacePolicy(config.snapshots(), journal, retention, this::isDurable);
+        Checkpointer checkpointer = applier.checkpointer();
+        SnapshotExporter exporter = worker.exporter();
+        this.transfers =
+                checkpointer == null || exporter == null
+                        ? null
+                        : new SnapshotTransfers(
+                                config.snapshots(), journal, checkpointer, exporter, now);
+        this.checkpointNotBeforeNanos = now;
+    }
+
+    private boolean isDurable() {
+        DurableMachineAdapter<R> machine = applier.durable();
+        return machine != null && machine.isDurable();
+    }
+
+    private boolean isWriting() {
+        return deferred != null || isWriteInFlight();
+    }
+
+    private boolean isWriteInFlight() {
+        return submittedWrites > completedWrites + worker.discardedWrites();
     }
 
     SnapshotRequests requests() {
@@ -106,8 +146,7 @@ final class SnapshotCoordinator<R> {
             return;
         }
         // Read before the review, which then sees why a write that has ended was discarded.
-        boolean writing =
-                deferred != null || submittedWrites > completedWrites + worker.discardedWrites();
+        boolean writing = isWriting();
         requests.review(replacingCorrupt ? -1 : status.snapshotIndex());
         if (!writing && requests.claimCapture(now)) {
             applier.requestSnapshot();
@@ -137,8 +176,19 @@ final class SnapshotCoordinator<R> {
      * use calls for one.
      */
     void tick(long now, Raft raft, Consumer<Input> step) {
+        if (rebase != null) {
+            if (claimCheckpoint(now)) {
+                applier.rebase(rebase);
+            }
+            return;
+        }
         Status status = raft.status();
         registerDownloaded(status, step);
+        if (transfers != null && isDurable()) {
+            transfers.tick(now, raft);
+            writeIfDurable(raft);
+            requestCheckpointIfNeeded(now, raft, step);
+        }
         limitDiskUse(now, raft, step);
         long applied = status.lastApplied();
         if (replacingCorrupt
@@ -151,6 +201,31 @@ final class SnapshotCoordinator<R> {
             retention.onSnapshotStarted(applied, now);
             applier.requestSnapshot();
         }
+    }
+
+    /** Replaces a full snapshot file, and makes the core offer a snapshot in place of entries. */
+    private void requestCheckpointIfNeeded(long now, Raft raft, Consumer<Input> step) {
+        Status status = raft.status();
+        ServerId follower = lostFollower;
+        if (follower != null && status.snapshotIndex() > 0) {
+            lostFollower = null;
+            compact(1, raft, step);
+            step.accept(new Input.Lost(follower)); // The core has ignored its rejections.
+        }
+        long full = worker.newestFullIndex();
+        boolean needed = lostFollower != null || (full > 0 && full <= status.lastApplied());
+        if (needed && claimCheckpoint(now)) {
+            applier.requestSnapshot();
+        }
+    }
+
+    private boolean claimCheckpoint(long now) {
+        if (capturingCheckpoint || isWriting() || now - checkpointNotBeforeNanos < 0) {
+            return false;
+        }
+        capturingCheckpoint = true;
+        checkpointNotBeforeNanos = now + REPLACE_RETRY_NANOS;
+        return true;
     }
 
     /** Compacts the log and requests a snapshot as {@link DiskSpacePolicy} decides. */
@@ -176,7 +251,11 @@ final class SnapshotCoordinator<R> {
     }
 
     private void compact(long upTo, Raft raft, Consumer<Input> step) {
-        step.accept(new Input.Compact(upTo));
+        long index = upTo;
+        if (transfers != null && !diskSpace.isSpaceLow(applier.snapshotBytes())) {
+            index = transfers.limitCompaction(upTo, raft.status());
+        }
+        step.accept(new Input.Compact(index));
         journal.compact(raft.status().firstLogIndex() - 1);
     }
 
@@ -192,14 +271,53 @@ final class SnapshotCoordinator<R> {
             requests.completeAll(new SaveSnapshotOutcome.Unsupported());
             return;
         }
-        if (isObsolete(event.index(), raft)) {
-            image.close();
+        defer(
+                new DeferredSnapshot(event.index(), image, raft.status().currentTerm(), false),
+                raft,
+                now);
+    }
+
+    private void defer(DeferredSnapshot next, Raft raft, long now) {
+        if (isObsolete(next, raft)) {
+            next.image.close();
             return;
         }
-        retention.onSnapshotStarted(event.index(), now);
+        retention.onSnapshotStarted(next.index, now);
         discardDeferred();
-        deferred = new DeferredSnapshot(event.index(), image, raft.status().currentTerm());
+        deferred = next;
         writeIfDurable(raft);
+    }
+
+    void onDurableEvent(DriverInbox.DurableEvent event, Raft raft, long now) {
+        SnapshotTransfers exports = Objects.requireNonNull(transfers);
+        switch (event) {
+            case DriverInbox.CheckpointCaptured(long index, Image image) -> {
+                requests.onCaptured();
+                capturingCheckpoint = false;
+                if (rebase != null) {
+                    write(rebase, image, true);
+                } else {
+                    defer(
+                            new DeferredSnapshot(index, image, raft.status().currentTerm(), true),
+                            raft,
+                            now);
+                }
+            }
+            case DriverInbox.ExportCaptured captured -> exports.onCaptured(captured, raft, now);
+            case DriverInbox.ExportReady ready -> exports.onReady(ready, now);
+            case DriverInbox.ExportFailed failed -> exports.onFailed(failed, now);
+        }
+    }
+
+    /** Returns the offer to send in place of the core's, or null to send none yet. */
+    Message.@Nullable InstallSnapshot toOffer(
+            ServerId to, Message.InstallSnapshot offer, Raft raft, long now) {
+        if (transfers == null || !isDurable()) {
+            return offer;
+        }
+        Snapshot export =
+                offer.term() == raft.status().currentTerm() ? transfers.offer(to, raft, now) : null;
+        return export == null ? null : new Message.InstallSnapshot(offer.term(), export);
     }
 
     /** Called when a term and vote have become durable. */
@@ -212,8 +330,11 @@ final class SnapshotCoordinator<R> {
         if (next == null || raft.durableTerm() < next.term) {
             return;
         }
+        if (next.checkpoint && isWriteInFlight()) {
+            return; // The worker would discard it. A tick tries again.
+        }
         deferred = null;
-        if (isObsolete(next.index, raft)) {
+        if (isObsolete(next, raft)) {
             next.image.close();
             return;
         }
@@ -225,13 +346,18 @@ final class SnapshotCoordinator<R> {
             return;
         }
         Snapshot snapshot = new Snapshot(next.index, raft.term(next.index), members);
-        submittedWrites++;
-        worker.write(snapshot, Codec.encode(snapshot.members()), next.image);
+        write(snapshot, next.image, next.checkpoint);
     }
 
-    private boolean isObsolete(long index, Raft raft) {
+    private void write(Snapshot snapshot, Image image, boolean checkpoint) {
+        submittedWrites++;
+        worker.write(snapshot, Codec.encode(snapshot.members()), image, checkpoint);
+    }
+
+    private boolean isObsolete(DeferredSnapshot next, Raft raft) {
         long newest = raft.status().snapshotIndex();
-        return replacingCorrupt ? index < newest : index <= newest;
+        boolean replacesFull = next.checkpoint && newest > 0 && newest == worker.newestFullIndex();
+        return (replacingCorrupt || replacesFull) ? next.index < newest : next.index <= newest;
     }
 
     /** Closes the snapshot that waits for its term, if any. */
@@ -246,6 +372,15 @@ final class SnapshotCoordinator<R> {
     void onWritten(long index, Raft raft, Consumer<Input> step) {
         replacingCorrupt = false;
         completedWrites = completedWrites() + 1;
+        DurableMachineAdapter<R> machine = applier.durable();
+        if (machine != null) {
+            machine.onCheckpointWritten(index);
+        }
+        if (rebase != null) {
+            step.accept(new Input.SnapshotReceived(rebase));
+            rebase = null;
+            return;
+        }
         step.accept(new Input.SnapshotTaken(index));
         compact(retention.compactionIndex(index), raft, step);
     }
@@ -300,6 +435,27 @@ final class SnapshotCoordinator<R> {
         }
     }
 
+    /**
+     * Called at startup, after {@link #start}.
+     *
+     * @throws MachineMismatchException if the state machine does not belong to this log
+     */
+    void planRebase(Raft raft, boolean forced) {
+        DurableMachineAdapter<R> machine = applier.durable();
+        rebase = machine == null ? null : LogRebase.plan(machine.stored(), raft, forced);
+        if (machine != null && rebase != null) {
+            LOG.log(
+                    Level.WARNING,
+                    "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
+                            .formatted(machine.stored().index(), rebase.lastIncludedIndex()));
+        }
+    }
+
+    /** Whether the log is about to be replaced, so that nothing may be appended to it. */
+    boolean isRebasing() {
+        return rebase != null;
+    }
+
     /** Restores the state machine from a snapshot on disk. */
     private void load(Snapshot snapshot) {
         SnapshotChunkQueue chunks = new SnapshotChunkQueue(snapshot, applier::wake, worker::wake);
@@ -311,9 +467,21 @@ final class SnapshotCoordinator<R> {
      * Handles a chunk request or response. Returns false for any other message, which is for the
      * core.
      */
-    boolean tryHandle(ServerId from, Message message, List<Payload> payloads) {
+    boolean tryHandle(ServerId from, Message message, List<Payload> payloads, Raft raft, long now) {
         return switch (message) {
+            case Message.AppendRejected rejected -> {
+                // Only a follower without its snapshot rejects the first entry of the log.
+                if (isDurable()
+                        && rejected.prevLogIndex() == 0
+                        && rejected.term() == raft.durableTerm()) {
+                    lostFollower = from;
+                }
+                yield false;
+            }
             case Message.FetchSnapshot request -> {
+                if (transfers != null) {
+                    transfers.onChunkRequest(from, request, now);
+                }
                 worker.onChunkRequest(from, request);
                 yield true;
             }

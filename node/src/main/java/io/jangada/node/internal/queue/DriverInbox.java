@@ -77,6 +77,21 @@ public final class DriverInbox implements Transport.Receiver {
      */
     public record SnapshotCaptured(long index, @Nullable Image image) implements Event {}
 
+    /** An event that only a member with a durable state machine has. */
+    public sealed interface DurableEvent extends Event {}
+
+    /** The member's own state at {@code index}, which the state machine has made durable. */
+    public record CheckpointCaptured(long index, Image image) implements DurableEvent {}
+
+    /** A full snapshot for followers; null if the state machine does not support snapshots. */
+    public record ExportCaptured(long index, @Nullable Image image) implements DurableEvent {}
+
+    /** Followers can download the export, which has {@code bytes}. */
+    public record ExportReady(Snapshot snapshot, long bytes) implements DurableEvent {}
+
+    /** The export was dropped, and another may succeed. */
+    public record ExportFailed(Snapshot snapshot) implements DurableEvent {}
+
     /** This member's own snapshot at {@code index} is durable. */
     public record SnapshotWritten(long index) implements Event {}
 
@@ -141,6 +156,8 @@ public final class DriverInbox implements Transport.Receiver {
             } else if (event instanceof ChangeRequested(var expected, var next, var done)) {
                 done.complete(new ChangeOutcome.Unknown(Reason.STOPPED));
             } else if (event instanceof SnapshotCaptured(var index, var image) && image != null) {
+                image.close();
+            } else if (event instanceof ExportCaptured(var index, var image) && image != null) {
                 image.close();
             }
         }

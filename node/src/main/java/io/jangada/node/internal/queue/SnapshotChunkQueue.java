@@ -20,6 +20,7 @@ public final class SnapshotChunkQueue {
     private final Runnable wakeProducer;
     private final ArrayDeque<Bytes> chunks = new ArrayDeque<>();
     private boolean ended;
+    private volatile boolean restSkipped;
 
     /**
      * @param wakeConsumer runs when a chunk or the end is available
@@ -49,6 +50,15 @@ public final class SnapshotChunkQueue {
             chunks.add(chunk);
         }
         wakeConsumer.run();
+    }
+
+    /** Tells the producer that the consumer needs no more chunks. The end still follows. */
+    public void skipRest() {
+        restSkipped = true;
+    }
+
+    public boolean isRestSkipped() {
+        return restSkipped;
     }
 
     /** Marks the end of the snapshot. */

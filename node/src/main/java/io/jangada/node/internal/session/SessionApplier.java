@@ -24,11 +24,21 @@ public final class SessionApplier<R> {
     private final StateMachine<R> machine;
     private final SessionTable table;
     private final @Nullable GuardedCodec<R> codec;
+    private final @Nullable SavedResults saved;
     private volatile SessionObserver observer = (index, request) -> {};
     private final AtomicLong retriesAnswered = new AtomicLong();
     private final AtomicLong responsesUnavailable = new AtomicLong();
 
     public SessionApplier(StateMachine<R> machine, SessionTable table) {
+        this(machine, table, null);
+    }
+
+    /**
+     * @param saved null unless the machine is durable
+     */
+    public SessionApplier(
+            StateMachine<R> machine, SessionTable table, @Nullable SavedResults saved) {
+        this.saved = saved;
         this.machine = machine;
         this.table = table;
         ResultCodec<R> resultCodec = machine.resultCodec();
@@ -95,9 +105,17 @@ public final class SessionApplier<R> {
             }
             return own ? answerRetry(first, results) : null;
         }
+        if (saved != null && saved.wasExecuted(index)) {
+            table.remember(session, id.sequence(), saved.load(index, request.fingerprint()));
+            observer.executed(index, id);
+            return null;
+        }
         R result = machine.apply(index, request.command());
         Bytes summary = results.summarize(index, result);
         Bytes response = results.encode(index, result);
+        if (saved != null) {
+            saved.save(index, summary, response);
+        }
         table.remember(
                 session,
                 id.sequence(),

@@ -46,7 +46,11 @@ final class SnapshotDownload {
     private DownloadPhase phase = DownloadPhase.REQUESTING_MANIFEST;
     private @Nullable DownloadState finalState;
 
-    SnapshotDownload(Snapshots files, ChunkScheduler scheduler) {
+    /** Whether two snapshots of one index may differ, as those of a durable machine do. */
+    private final boolean sourcesDiffer;
+
+    SnapshotDownload(Snapshots files, ChunkScheduler scheduler, boolean sourcesDiffer) {
+        this.sourcesDiffer = sourcesDiffer;
         this.files = files;
         this.scheduler = scheduler;
     }
@@ -199,6 +203,9 @@ final class SnapshotDownload {
         if (outcome == Outcome.NO_SPACE) {
             finalState = DownloadState.DISK_FULL;
         } else if (outcome == Outcome.FAILED) {
+            finalState = DownloadState.ABORTED;
+        } else if (outcome == Outcome.BAD && sourcesDiffer) {
+            // The manifest's source may be gone for good. The next offer starts with a new one.
             finalState = DownloadState.ABORTED;
         }
         return outcome != Outcome.BAD;

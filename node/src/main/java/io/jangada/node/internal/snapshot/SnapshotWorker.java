@@ -56,7 +56,8 @@ public final class SnapshotWorker implements Part {
 
     private sealed interface Task {}
 
-    private record WriteTask(Snapshot snapshot, Bytes members, Image image) implements Task {}
+    private record WriteTask(Snapshot snapshot, Bytes members, Image image, boolean checkpoint)
+            implements Task {}
 
     private record DownloadTask(ServerId leader, Snapshot snapshot, List<ServerId> others)
             implements Task {}
@@ -77,6 +78,9 @@ public final class SnapshotWorker implements Part {
     private final Runnable wake;
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
     private int droppableTasks;
+
+    /** Null unless the state machine is durable. */
+    private final @Nullable SnapshotExporter exporter;
 
     private final RateLimiter writeLimiter;
     private final RateLimiter downloadLimiter = new RateLimiter(DOWNLOAD_NANOS_PER_SECOND);
@@ -105,6 +109,9 @@ public final class SnapshotWorker implements Part {
     private volatile boolean busy;
     private volatile long newestBytes;
 
+    /** The index of the newest snapshot if it is a full one, and otherwise 0. */
+    private volatile long newestFullIndex;
+
     /** The writes that ended without a snapshot, and those of them that ran out of space. */
     private volatile long discardedWrites;
 
@@ -119,7 +126,13 @@ public final class SnapshotWorker implements Part {
     }
 
     public SnapshotWorker(
-            Snapshots files, SnapshotPolicy policy, Clock clock, DriverInbox inbox, Runnable wake) {
+            Snapshots files,
+            SnapshotPolicy policy,
+            Clock clock,
+            DriverInbox inbox,
+            Runnable wake,
+            @Nullable SnapshotExporter exporter) {
+        this.exporter = exporter;
         this.files = files;
         this.policy = policy;
         this.clock = clock;
@@ -163,8 +176,18 @@ public final class SnapshotWorker implements Part {
      * Writes {@code image} and closes it. It is discarded if another write or a download is in
      * progress.
      */
-    public void write(Snapshot snapshot, Bytes members, Image image) {
-        submit(new WriteTask(snapshot, members, image), false);
+    public void write(Snapshot snapshot, Bytes members, Image image, boolean checkpoint) {
+        submit(new WriteTask(snapshot, members, image, checkpoint), false);
+    }
+
+    /** Null unless the state machine is durable. */
+    public @Nullable SnapshotExporter exporter() {
+        return exporter;
+    }
+
+    /** The index of the newest snapshot, or 0 if there is none or it is a checkpoint. */
+    public long newestFullIndex() {
+        return newestFullIndex;
     }
 
     /**
@@ -234,6 +257,9 @@ public final class SnapshotWorker implements Part {
      */
     public void close() {
         abortWrite();
+        if (exporter != null) {
+            exporter.close();
+        }
         for (Task task = pollTask(); task != null; task = pollTask()) {
             if (task instanceof WriteTask write) {
                 write.image.close();
@@ -276,6 +302,7 @@ public final class SnapshotWorker implements Part {
         if (deleteSuperseded(now)) {
             return true;
         }
+        boolean exported = exporter != null && exporter.turn(now);
         Task task = pollTask();
         switch (task) {
             case WriteTask write -> startWrite(write);
@@ -298,23 +325,31 @@ public final class SnapshotWorker implements Part {
             scrub(now);
         }
         busy = activeWrite != null || download != null;
-        Manifest newest = files.newest();
-        newestBytes = newest == null ? 0 : newest.bytes();
-        return task != null || wrote || downloaded || restored;
+        publishNewest();
+        return task != null || wrote || downloaded || restored || exported;
     }
 
-    /** Frees an old snapshot when space is low, unless this member or a peer may be loading it. */
+    private void publishNewest() {
+        Manifest newest = files.newest();
+        newestBytes = newest == null ? 0 : newest.bytes();
+        newestFullIndex = newest == null || files.isCheckpoint(newest) ? 0 : newest.index();
+    }
+
+    /**
+     * Frees an old snapshot when space is low or a checkpoint has replaced a full one, unless this
+     * member or a peer may be loading it.
+     */
     private boolean deleteSuperseded(long now) {
         boolean inUse =
                 activeRestore != null
                         || !queuedRestores.isEmpty()
                         || now - servedAtNanos < PEER_DOWNLOAD_TIMEOUT_NANOS;
-        return spaceLow && !inUse && files.deleteSuperseded() == Outcome.MORE;
+        boolean urgent = spaceLow || files.hasFullSnapshotBeforeCheckpoint();
+        return urgent && !inUse && files.deleteSuperseded() == Outcome.MORE;
     }
 
     private void startWrite(WriteTask write) {
-        Manifest newest = files.newest();
-        boolean isNew = newest == null || newest.index() < write.snapshot.lastIncludedIndex();
+        boolean isNew = files.isNewer(write.snapshot.lastIncludedIndex(), write.checkpoint);
         if (download != null && download.isSupersededBy(write.snapshot)) {
             download = null;
         }
@@ -324,9 +359,12 @@ public final class SnapshotWorker implements Part {
             return;
         }
         Snapshot snapshot = write.snapshot;
+        long index = snapshot.lastIncludedIndex();
+        long term = snapshot.lastIncludedTerm();
         Outcome begun =
-                files.begin(
-                        snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm(), write.members);
+                write.checkpoint
+                        ? files.beginCheckpoint(index, term, write.members)
+                        : files.begin(index, term, write.members);
         if (begun == Outcome.DONE) {
             activeWrite = new ActiveWrite(snapshot, write.image);
         } else {
@@ -347,6 +385,7 @@ public final class SnapshotWorker implements Part {
                 case MORE -> {}
                 case DONE -> {
                     activeWrite = null;
+                    publishNewest();
                     inbox.report(
                             new DriverInbox.SnapshotWritten(write.snapshot.lastIncludedIndex()));
                 }
@@ -400,14 +439,17 @@ public final class SnapshotWorker implements Part {
                 new SnapshotDownload(
                         files,
                         new ChunkScheduler(
-                                wanted, fetch.leader, fetch.others, policy.fetchTimeout(), now));
+                                wanted, fetch.leader, fetch.others, policy.fetchTimeout(), now),
+                        exporter != null);
     }
 
     private boolean continueDownload(SnapshotDownload current, long now) {
         SnapshotDownload.DownloadState state =
                 current.advance(
                         now,
-                        downloadLimiter.refillAndCheck(now),
+                        // A durable state may be so large that the follower must not fall further
+                        // behind.
+                        downloadLimiter.refillAndCheck(now) || exporter != null,
                         (source, request) ->
                                 inbox.report(
                                         new DriverInbox.SendRequested(source, request, List.of())));
@@ -438,8 +480,11 @@ public final class SnapshotWorker implements Part {
 
     /** Responds at once, without a rate limit: the requester bounds the chunks in flight. */
     private void serveChunk(ServerId from, Message.FetchSnapshot request) {
-        servedAtNanos = clock.now();
-        Bytes found = find(request);
+        Bytes found = exporter == null ? null : exporter.find(request);
+        if (found == null) {
+            servedAtNanos = clock.now();
+            found = find(request);
+        }
         List<Payload> payloads =
                 found == null ? List.of() : List.of(new Payload(Payload.Kind.COMMAND, found));
         inbox.report(
@@ -458,8 +503,11 @@ public final class SnapshotWorker implements Part {
         long index = request.lastIncludedIndex();
         long term = request.lastIncludedTerm();
         Manifest manifest = files.manifest(index, term);
-        if (manifest == null || request.offset() == ChunkScheduler.MANIFEST_OFFSET) {
-            return manifest == null ? null : manifest.encode();
+        if (manifest == null || files.isCheckpoint(manifest)) {
+            return null;
+        }
+        if (request.offset() == ChunkScheduler.MANIFEST_OFFSET) {
+            return manifest.encode();
         }
         int number = (int) (request.offset() / manifest.chunkBytes());
         return readChunk(index, term, number);
@@ -525,7 +573,8 @@ public final class SnapshotWorker implements Part {
         long index = restore.chunks.snapshot().lastIncludedIndex();
         long term = restore.chunks.snapshot().lastIncludedTerm();
         Manifest manifest = files.manifest(index, term);
-        if (manifest != null && restore.nextChunk == manifest.chunks()) {
+        if (restore.chunks.isRestSkipped()
+                || (manifest != null && restore.nextChunk == manifest.chunks())) {
             restore.chunks.end();
             activeRestore = null;
             return true;

@@ -68,7 +68,8 @@ class ApplierTest {
                         new ProposalId(SELF, BOOT, 1, true).wrap(open),
                         NodeState.raiseCommand(2, Members.of(SELF)).toPayload(),
                         new ProposalId(SELF, BOOT, 2, true).wrap(Bytes.utf8("7")),
-                        new ProposalId(SELF, BOOT, 3, true).wrap(open)));
+                        new ProposalId(SELF, BOOT, 3, true).wrap(open)),
+                _ -> 1);
         applier.turn();
 
         assertThat(applier.lastApplied()).isEqualTo(4);
@@ -81,11 +82,11 @@ class ApplierTest {
     void readWaitsUntilItsIndexIsApplied() {
         CompletableFuture<ReadOutcome> read = reads.offer(ReadMode.READ_INDEX);
         applier.read(2, reads.take(0).getFirst());
-        applier.apply(1, List.of(Payload.NO_OP));
+        applier.apply(1, List.of(Payload.NO_OP), _ -> 1);
         applier.turn();
         assertThat(read).isNotDone();
 
-        applier.apply(2, List.of(command(7, 1)));
+        applier.apply(2, List.of(command(7, 1)), _ -> 1);
         applier.turn();
         assertThat(read.join()).isEqualTo(new ReadOutcome.Ready(2));
         assertThat(counter.sum).isEqualTo(7);
@@ -97,11 +98,11 @@ class ApplierTest {
                 new PendingProposals.PendingProposal<>(Bytes.utf8("5"), 100);
         assertThat(proposals.offer(pending)).isNull();
         Payload other = new ProposalId(SELF, BOOT + 1, pending.sequence).wrap(Bytes.utf8("3"));
-        applier.apply(1, List.of(other));
+        applier.apply(1, List.of(other), _ -> 1);
         applier.turn();
         assertThat(pending.future).isNotDone();
 
-        applier.apply(2, List.of(command(5, pending.sequence)));
+        applier.apply(2, List.of(command(5, pending.sequence)), _ -> 1);
         applier.turn();
         assertThat(pending.future.join()).isEqualTo(new Outcome.Applied<>(2, 8L));
     }
@@ -109,9 +110,9 @@ class ApplierTest {
     @Test
     void reportsStateMachineExceptionAndStopsApplying() {
         Payload bad = new ProposalId(SELF, BOOT, 1).wrap(Bytes.utf8("not a number"));
-        applier.apply(1, List.of(bad, command(7, 2)));
+        applier.apply(1, List.of(bad, command(7, 2)), _ -> 1);
         applier.turn();
-        applier.apply(3, List.of(command(8, 3)));
+        applier.apply(3, List.of(command(8, 3)), _ -> 1);
         applier.turn();
 
         assertThat(inbox.drain())
@@ -126,7 +127,7 @@ class ApplierTest {
     @Test
     void failureNamesFailingEntryNotFirstOfBatch() {
         counter.poison = 13;
-        applier.apply(1, List.of(Payload.NO_OP, command(7, 1), command(13, 2)));
+        applier.apply(1, List.of(Payload.NO_OP, command(7, 1), command(13, 2)), _ -> 1);
         applier.turn();
 
         assertThat(inbox.drain())
@@ -140,7 +141,7 @@ class ApplierTest {
     void buildsResultsOnlyForProposalsOfCurrentBoot() {
         Payload replayed = new ProposalId(SELF, BOOT - 1, 1).wrap(Bytes.utf8("1"));
         Payload foreign = new ProposalId(new ServerId(2), BOOT, 1).wrap(Bytes.utf8("2"));
-        applier.apply(1, List.of(replayed, foreign, command(4, 1)));
+        applier.apply(1, List.of(replayed, foreign, command(4, 1)), _ -> 1);
         applier.turn();
 
         assertThat(counter.sum).isEqualTo(7);
@@ -187,8 +188,9 @@ class ApplierTest {
 
     @Test
     void takesSnapshotAtEachTriggerPointWithinBatch() {
-        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)));
-        applier.apply(5, List.of(command(16, 5), command(32, 6)));
+        applier.apply(
+                1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
+        applier.apply(5, List.of(command(16, 5), command(32, 6)), _ -> 1);
         applier.turn();
 
         assertThat(counter.sum).isEqualTo(63);
@@ -199,7 +201,8 @@ class ApplierTest {
 
     @Test
     void snapshotCarriesStateDeduplicationTableAndTriggerCounters() {
-        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)));
+        applier.apply(
+                1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
         applier.turn();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         Applier<Long> other =
@@ -217,12 +220,12 @@ class ApplierTest {
         image.forEach(chunks::put);
         chunks.end();
         other.restore(chunks);
-        other.apply(4, List.of(command(100, 3), command(8, 4), command(16, 5)));
+        other.apply(4, List.of(command(100, 3), command(8, 4), command(16, 5)), _ -> 1);
         other.turn();
 
         DriverInbox.SnapshotCaptured again = capturedSnapshots().getLast();
         assertThat(again.index()).isEqualTo(6);
-        applier.apply(5, List.of(command(100, 3), command(16, 5)));
+        applier.apply(5, List.of(command(100, 3), command(16, 5)), _ -> 1);
         applier.turn();
         assertThat(chunksOf(again.image()))
                 .as("both members drop the duplicate")
@@ -231,14 +234,14 @@ class ApplierTest {
 
     @Test
     void defersEntriesAndReadsDuringRestore() {
-        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3)));
+        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3)), _ -> 1);
         applier.turn();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         CompletableFuture<ReadOutcome> read = reads.offer(ReadMode.READ_INDEX);
         applier.read(9, reads.take(0).getFirst());
         SnapshotChunkQueue chunks = chunkQueue(9);
         applier.restore(chunks);
-        applier.apply(10, List.of(command(8, 10)));
+        applier.apply(10, List.of(command(8, 10)), _ -> 1);
         chunks.put(image.getFirst());
         applier.turn();
         assertThat(read).isNotDone();
@@ -287,7 +290,8 @@ class ApplierTest {
                         new SnapshotTrigger(POLICY),
                         new NodeState(VersionSupport.DEFAULT),
                         () -> {});
-        elsewhere.apply(1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP));
+        elsewhere.apply(
+                1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP), _ -> 1);
         elsewhere.turn();
         Applier<Long> here =
                 new Applier<>(

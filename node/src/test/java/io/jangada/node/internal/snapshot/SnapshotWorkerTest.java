@@ -74,7 +74,12 @@ final class SnapshotWorkerTest {
         WorkerFixture(ServerId self, SnapshotPolicy policy) {
             this.worker =
                     new SnapshotWorker(
-                            journal(self, disk).snapshots(), policy, () -> now, inbox, () -> {});
+                            journal(self, disk).snapshots(),
+                            policy,
+                            () -> now,
+                            inbox,
+                            () -> {},
+                            null);
         }
 
         void turn() {
@@ -92,7 +97,10 @@ final class SnapshotWorkerTest {
         Snapshot write(long index, String state) {
             Snapshot snapshot = new Snapshot(index, 1, THREE);
             worker.write(
-                    snapshot, Codec.encode(THREE), new CloseTrackingImage(index + ":" + state));
+                    snapshot,
+                    Codec.encode(THREE),
+                    new CloseTrackingImage(index + ":" + state),
+                    false);
             turn();
             assertThat(events).contains(new DriverInbox.SnapshotWritten(index));
             return snapshot;
@@ -200,7 +208,8 @@ final class SnapshotWorkerTest {
         slow.worker.write(
                 new Snapshot(5, 1, THREE),
                 Codec.encode(THREE),
-                new CloseTrackingImage("5:" + STATE));
+                new CloseTrackingImage("5:" + STATE),
+                false);
         while (slow.events.isEmpty()) {
             now += second / 100;
             slow.turn();
@@ -217,7 +226,8 @@ final class SnapshotWorkerTest {
         writer.worker.write(
                 new Snapshot(4, 1, THREE),
                 Codec.encode(THREE),
-                new CloseTrackingImage("4:" + STATE));
+                new CloseTrackingImage("4:" + STATE),
+                false);
         writer.turn();
 
         assertThat(writer.events).isEmpty();
@@ -453,7 +463,8 @@ final class SnapshotWorkerTest {
         downloader.worker.write(
                 new Snapshot(4, 1, THREE),
                 Codec.encode(THREE),
-                new CloseTrackingImage("4:" + STATE));
+                new CloseTrackingImage("4:" + STATE),
+                false);
         downloader.turn();
         assertThat(downloader.events).as("older than the offered snapshot").isEmpty();
 
@@ -466,7 +477,8 @@ final class SnapshotWorkerTest {
         downloader.worker.write(
                 new Snapshot(5, 1, THREE),
                 Codec.encode(THREE),
-                new CloseTrackingImage("5:" + STATE));
+                new CloseTrackingImage("5:" + STATE),
+                false);
         while (openSnapshots > 0) {
             downloader.worker.turn();
         }
@@ -498,12 +510,14 @@ final class SnapshotWorkerTest {
         writer.worker.write(
                 new Snapshot(5, 1, THREE),
                 Codec.encode(THREE),
-                new CloseTrackingImage("5:" + STATE));
+                new CloseTrackingImage("5:" + STATE),
+                false);
         writer.worker.turn();
         writer.worker.write(
                 new Snapshot(6, 1, THREE),
                 Codec.encode(THREE),
-                new CloseTrackingImage("6:" + STATE));
+                new CloseTrackingImage("6:" + STATE),
+                false);
         assertThat(openSnapshots).isPositive();
         writer.worker.close();
 

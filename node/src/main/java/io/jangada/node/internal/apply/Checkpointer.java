@@ -1,0 +1,109 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Image;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.UnaryOperator;
+
+/**
+ * Captures the checkpoints of a member with a durable state machine, and its full snapshots for
+ * followers. A checkpoint reaches the driver only when the machine has made its index durable,
+ * because the log is compacted behind it. The driver makes the requests, and the apply thread owns
+ * the rest.
+ */
+public final class Checkpointer {
+    /** How often the machine is asked whether its flush is complete. */
+    private static final long FLUSH_POLL_NANOS = 10_000_000L;
+
+    private final DurableMachineAdapter<?> adapter;
+    private final DurableStateMachine<?> machine;
+    private final DriverInbox inbox;
+    private final Runnable wake;
+
+    /** Puts the member's own state in front of an image. */
+    private final UnaryOperator<Image> envelope;
+
+    /** The checkpoint that waits for the machine's flush. */
+    private DriverInbox.@Nullable CheckpointCaptured pending;
+
+    private boolean checkpointRequested;
+    private volatile boolean exportRequested;
+
+    Checkpointer(
+            DurableMachineAdapter<?> adapter,
+            DriverInbox inbox,
+            Runnable wake,
+            UnaryOperator<Image> envelope) {
+        this.adapter = adapter;
+        this.machine = adapter.machine();
+        this.inbox = inbox;
+        this.wake = wake;
+        this.envelope = envelope;
+    }
+
+    /** Requests a full snapshot for a follower, as a {@link DriverInbox.ExportCaptured}. */
+    public void requestExport() {
+        exportRequested = true;
+        wake.run();
+    }
+
+    void requestCheckpoint() {
+        checkpointRequested = true;
+    }
+
+    /** Serves the requests between two batches, and returns whether it did anything. */
+    boolean turn(long lastApplied) {
+        checkpointRequested |= adapter.commitIfNewlyDurable();
+        if (!adapter.isReplaying()) {
+            // A pending checkpoint is not replaced, or a slow flush would never complete one.
+            if (checkpointRequested && pending == null) {
+                checkpointRequested = false;
+                capture(lastApplied);
+            }
+            if (exportRequested) {
+                exportRequested = false;
+                Image image = machine.snapshot();
+                inbox.report(
+                        new DriverInbox.ExportCaptured(
+                                lastApplied, image == null ? null : envelope.apply(image)));
+            }
+        }
+        return reportIfFlushed();
+    }
+
+    /** Captures the member's own state as that of {@code position}, and moves the machine there. */
+    void captureAt(Position position) {
+        adapter.advanceTo(position);
+        capture(position.index());
+    }
+
+    private void capture(long index) {
+        pending = new DriverInbox.CheckpointCaptured(index, envelope.apply(Image.of(Bytes.EMPTY)));
+        machine.flush();
+    }
+
+    private boolean reportIfFlushed() {
+        DriverInbox.CheckpointCaptured next = pending;
+        if (next == null || machine.durableIndex() < next.index()) {
+            return false;
+        }
+        pending = null;
+        inbox.report(next);
+        return true;
+    }
+
+    /** A restore supersedes the pending checkpoint, whose flush may never complete now. */
+    void onRestored() {
+        checkpointRequested |= pending != null;
+        pending = null;
+    }
+
+    long patience(long usualNanos) {
+        return pending == null ? usualNanos : Math.min(usualNanos, FLUSH_POLL_NANOS);
+    }
+}

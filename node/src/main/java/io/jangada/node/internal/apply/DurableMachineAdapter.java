@@ -1,0 +1,202 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.session.SavedResults;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Presents a {@link DurableStateMachine} to the {@link Applier} as a machine that starts empty.
+ *
+ * <p>After a start the applier <em>replays</em> the entries up to the position that the machine has
+ * stored, to rebuild the member's own state. This class withholds them from the machine, and checks
+ * that they are the entries that the machine once applied. From there on it commits the position
+ * after each batch. Owned by the apply thread.
+ */
+public final class DurableMachineAdapter<R> implements StateMachine<R> {
+    private final DurableStateMachine<R> machine;
+    private final NodeState state;
+
+    /** The position of the machine's state at the start. */
+    private Position stored;
+
+    /** The last entry that the applier has finished, in the replay or after it. */
+    private long index;
+
+    private long term;
+
+    private volatile boolean durable;
+
+    /** The index of the newest durable checkpoint. Written by the driver. */
+    private volatile long checkpointIndex;
+
+    private long discardedIndex;
+
+    public DurableMachineAdapter(DurableStateMachine<R> machine, Position stored, NodeState state) {
+        this.machine = machine;
+        this.stored = stored;
+        this.state = state;
+        this.durable = stored.index() > 0;
+    }
+
+    /** The position that {@link DurableStateMachine#open} returned. */
+    public Position stored() {
+        return stored;
+    }
+
+    /** Whether the machine's state was on disk when the apply thread last asked. Any thread. */
+    public boolean isDurable() {
+        return durable;
+    }
+
+    /** Called when a checkpoint is durable. Driver thread. */
+    public void onCheckpointWritten(long writtenIndex) {
+        checkpointIndex = writtenIndex;
+    }
+
+    DurableStateMachine<R> machine() {
+        return machine;
+    }
+
+    SavedResults savedResults() {
+        return new SavedResults(machine, stored.index());
+    }
+
+    /** Whether the member's own state is still behind the machine's. */
+    boolean isReplaying() {
+        return index < stored.index();
+    }
+
+    private boolean hasStored(long entryIndex) {
+        return entryIndex <= stored.index();
+    }
+
+    /**
+     * Called after each entry, and after a snapshot that ends with it. Equal terms at the stored
+     * index prove that all earlier entries are equal too (Raft thesis §3.5).
+     */
+    void onEntryApplied(long entryIndex, long entryTerm) {
+        boolean endsReplay = isReplaying() && entryIndex >= stored.index();
+        boolean conflicts =
+                entryIndex == stored.index()
+                        ? entryTerm != stored.term()
+                        : entryTerm > stored.term();
+        if (hasStored(entryIndex) && conflicts) {
+            throw new MachineMismatchException(
+                    stored, "the committed entry " + entryIndex + " has term " + entryTerm);
+        }
+        index = entryIndex;
+        term = entryTerm;
+        if (endsReplay && state.clusterVersion() > ClusterVersion.INITIAL) {
+            machine.clusterVersionRaised(state.clusterVersion());
+        }
+    }
+
+    /** Checks an index that must cover everything that was committed before this start. */
+    void requireCoversStored(long commitIndex) {
+        if (commitIndex < stored.index()) {
+            throw new MachineMismatchException(
+                    stored, "the cluster has committed only those up to " + commitIndex);
+        }
+    }
+
+    /** Returns the restorer for the machine's part of a snapshot or checkpoint. */
+    Loader restorer(SnapshotChunkQueue chunks, int clusterVersion) {
+        if (!hasStored(chunks.index())) {
+            return machine.restorer(clusterVersion);
+        }
+        chunks.skipRest();
+        return new Loader() {
+            @Override
+            public void take(Bytes piece) {}
+
+            @Override
+            public void end() {}
+        };
+    }
+
+    /** Returns true once, if the machine has moved its state to disk outside a batch. */
+    boolean commitIfNewlyDurable() {
+        if (durable || !machine.isDurable()) {
+            return false;
+        }
+        durable = true;
+        if (index > 0) {
+            machine.commit(new Position(index, term));
+        }
+        return index > 0;
+    }
+
+    /** Declares the machine's state, as it is, to be that of the later position {@code next}. */
+    void advanceTo(Position next) {
+        stored = next;
+        machine.commit(next);
+    }
+
+    @Override
+    public R apply(long commandIndex, Bytes command) {
+        return machine.apply(commandIndex, command);
+    }
+
+    @Override
+    public void applyWithoutResult(long commandIndex, Bytes command) {
+        if (!hasStored(commandIndex)) {
+            machine.applyWithoutResult(commandIndex, command);
+        }
+    }
+
+    @Override
+    public void clusterVersionRaised(int version) {
+        if (!isReplaying()) {
+            machine.clusterVersionRaised(version);
+        }
+    }
+
+    @Override
+    public void applied(long appliedIndex) {
+        if (isReplaying()) {
+            return;
+        }
+        if (!hasStored(appliedIndex) && machine.isDurable()) {
+            discardResults();
+            machine.commit(new Position(appliedIndex, term));
+        }
+        machine.applied(appliedIndex);
+    }
+
+    private void discardResults() {
+        long covered = checkpointIndex;
+        if (covered > discardedIndex) {
+            discardedIndex = covered;
+            machine.discardResults(covered);
+        }
+    }
+
+    @Override
+    public boolean maintain() {
+        return machine.maintain();
+    }
+
+    @Override
+    public long linger() {
+        return machine.linger();
+    }
+
+    @Override
+    public @Nullable Image snapshot() {
+        return machine.snapshot();
+    }
+
+    /** A checkpoint holds nothing of the machine, so it needs no room for it. */
+    @Override
+    public long snapshotBytes() {
+        return durable ? 0 : machine.snapshotBytes();
+    }
+}

@@ -1,0 +1,235 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.Image;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.apply.Checkpointer;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.snapshot.SnapshotExporter;
+import io.jangada.node.storage.Journal;
+import io.jangada.raft.Message;
+import io.jangada.raft.PeerStatus;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.util.TreeMap;
+
+/**
+ * The leader's side of sending a durable state machine to followers. The core would offer them a
+ * checkpoint, so this class has a full snapshot captured, the <em>export</em>, and offers that
+ * instead. It retains the log after the export until each follower has caught up. Owned by the
+ * driver.
+ */
+final class SnapshotTransfers {
+    private static final System.Logger LOG = System.getLogger(SnapshotTransfers.class.getName());
+
+    /** A follower that is silent for this long is gone. A restart takes less, and resumes. */
+    static final long GONE_NANOS = 30_000_000_000L;
+
+    /** The time after which an export that is not requested counts as unused. */
+    static final long UNUSED_NANOS = 10_000_000_000L;
+
+    /** The retained log may reach this many times the policy's bytes, or the export's size. */
+    private static final int RETAINED_FACTOR = 4;
+
+    /** A follower that was offered a snapshot and has not caught up since. */
+    private static final class Transfer {
+        long heardAtNanos;
+        boolean needsSnapshot = true;
+
+        /** The index of the export that the follower last requested; 0 if none. */
+        long fetchedIndex;
+
+        /** The follower needs the entries after this index; 0 if that is not known yet. */
+        long retainedIndex;
+    }
+
+    private final SnapshotPolicy policy;
+    private final Journal journal;
+    private final Checkpointer checkpointer;
+    private final SnapshotExporter exporter;
+    private final TreeMap<ServerId, Transfer> transfers = new TreeMap<>();
+
+    private boolean capturing;
+    private long captureNotBeforeNanos;
+    private @Nullable Snapshot export;
+    private boolean ready;
+    private long exportBytes;
+    private long capturedAtNanos;
+
+    /** When the export counts as unused, unless it is requested before. */
+    private long unusedAtNanos;
+
+    SnapshotTransfers(
+            SnapshotPolicy policy,
+            Journal journal,
+            Checkpointer checkpointer,
+            SnapshotExporter exporter,
+            long now) {
+        this.policy = policy;
+        this.journal = journal;
+        this.checkpointer = checkpointer;
+        this.exporter = exporter;
+        this.captureNotBeforeNanos = now;
+    }
+
+    /** Returns the snapshot to offer to a follower that needs one, or null if none is ready. */
+    @Nullable Snapshot offer(ServerId follower, Raft raft, long now) {
+        PeerStatus peer = find(follower, raft);
+        if (peer == null || !peer.heard()) {
+            return null;
+        }
+        Transfer transfer = transfers.computeIfAbsent(follower, ignored -> new Transfer());
+        transfer.heardAtNanos = now;
+        transfer.needsSnapshot = true;
+        if (export == null && !capturing && now - captureNotBeforeNanos >= 0) {
+            capturing = true;
+            checkpointer.requestExport();
+        }
+        return ready ? export : null;
+    }
+
+    private static @Nullable PeerStatus find(ServerId follower, Raft raft) {
+        return raft.peers().stream()
+                .filter(peer -> peer.peer().equals(follower))
+                .findAny()
+                .orElse(null);
+    }
+
+    void onCaptured(DriverInbox.ExportCaptured event, Raft raft, long now) {
+        capturing = false;
+        Image image = event.image();
+        long index = event.index();
+        if (image == null) {
+            captureNotBeforeNanos = now + GONE_NANOS;
+            LOG.log(
+                    Level.WARNING,
+                    "a follower needs a snapshot and cannot catch up, because"
+                            + " StateMachine.snapshot() returned null");
+        } else if (transfers.isEmpty() || index == 0 || index < raft.status().firstLogIndex() - 1) {
+            image.close();
+        } else {
+            Snapshot snapshot = new Snapshot(index, raft.term(index), raft.members(index));
+            export = snapshot;
+            capturedAtNanos = now;
+            exporter.start(snapshot, image);
+        }
+    }
+
+    void onReady(DriverInbox.ExportReady event, long now) {
+        if (event.snapshot().equals(export)) {
+            ready = true;
+            exportBytes = event.bytes();
+            // Replacing unused exports thus takes at most half of the time.
+            unusedAtNanos = now + Math.max(UNUSED_NANOS, now - capturedAtNanos);
+        }
+    }
+
+    void onFailed(DriverInbox.ExportFailed event, long now) {
+        if (event.snapshot().equals(export)) {
+            captureNotBeforeNanos = now + UNUSED_NANOS;
+            release();
+        }
+    }
+
+    void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {
+        if (export == null || export.lastIncludedIndex() != request.lastIncludedIndex()) {
+            return;
+        }
+        unusedAtNanos = now + UNUSED_NANOS;
+        Transfer transfer = transfers.get(from);
+        if (transfer != null) {
+            transfer.fetchedIndex = request.lastIncludedIndex();
+            transfer.retainedIndex = transfer.fetchedIndex;
+        }
+    }
+
+    /** Ends the transfers that are complete or abandoned, and releases an export that is no use. */
+    void tick(long now, Raft raft) {
+        if (transfers.isEmpty() && export == null) {
+            return;
+        }
+        Status status = raft.status();
+        boolean neededBefore = isExportNeeded();
+        transfers
+                .entrySet()
+                .removeIf(each -> !update(each.getValue(), find(each.getKey(), raft), status, now));
+        if (export == null) {
+            return;
+        }
+        long index = export.lastIncludedIndex();
+        boolean unused = ready && now - unusedAtNanos >= 0;
+        // A follower may go on downloading from a former leader.
+        boolean done =
+                !isExportNeeded()
+                        && (unused || !ready || (neededBefore && !raft.peers().isEmpty()));
+        // A follower that has lost its snapshot ignores one from before the start of its log.
+        boolean ignored = unused && index < status.lastApplied() && isIgnored(index);
+        if (done || ignored || index < status.firstLogIndex() - 1) {
+            release();
+        }
+    }
+
+    /**
+     * Returns false if the transfer has ended. {@code peer} is null unless this member leads it.
+     */
+    private static boolean update(
+            Transfer transfer, @Nullable PeerStatus peer, Status status, long now) {
+        if (peer == null) {
+            return false;
+        }
+        if (peer.heard()) {
+            transfer.heardAtNanos = now;
+        }
+        transfer.needsSnapshot = peer.nextIndex() < status.firstLogIndex();
+        if (!transfer.needsSnapshot) {
+            transfer.retainedIndex = Math.min(peer.matchIndex(), peer.nextIndex() - 1);
+        }
+        boolean caughtUp =
+                !transfer.needsSnapshot && transfer.retainedIndex >= status.snapshotIndex();
+        return !caughtUp && now - transfer.heardAtNanos < GONE_NANOS;
+    }
+
+    private boolean isExportNeeded() {
+        return transfers.values().stream().anyMatch(transfer -> transfer.needsSnapshot);
+    }
+
+    private boolean isIgnored(long exportIndex) {
+        return transfers.values().stream()
+                .anyMatch(
+                        transfer -> transfer.needsSnapshot && transfer.fetchedIndex != exportIndex);
+    }
+
+    private void release() {
+        export = null;
+        ready = false;
+        exporter.release();
+    }
+
+    /**
+     * Lowers a compaction index so that the log keeps what the transfers need, within the bound.
+     */
+    long limitCompaction(long upTo, Status status) {
+        long limit = export == null ? upTo : retain(upTo, export.lastIncludedIndex(), status);
+        for (Transfer transfer : transfers.values()) {
+            limit = retain(limit, transfer.retainedIndex, status);
+        }
+        return limit;
+    }
+
+    private long retain(long upTo, long index, Status status) {
+        long bytesMax =
+                Math.max(
+                        RETAINED_FACTOR
+                                * Math.min(policy.bytes(), Long.MAX_VALUE / RETAINED_FACTOR),
+                        exportBytes);
+        boolean inLog = index > 0 && index >= status.firstLogIndex() - 1;
+        return inLog && journal.bytesBetween(index, status.lastApplied()) <= bytesMax
+                ? Math.min(upTo, index)
+                : upTo;
+    }
+}

@@ -1,0 +1,265 @@
+package io.jangada.node.internal.snapshot;
+
+import io.jangada.node.Image;
+import io.jangada.node.SeekableImage;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Manifest;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Codec;
+import io.jangada.raft.Message;
+import io.jangada.raft.Snapshot;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Serves the <em>export</em>: a full snapshot of a durable state machine that was captured for
+ * followers. One pass over the image computes the manifest, and chunks are then read from the image
+ * itself. An image that is not seekable is copied to an {@link ExportFile} first.
+ *
+ * <p>The driver calls {@link #start} and {@link #release}, and the snapshot thread owns the rest.
+ */
+public final class SnapshotExporter {
+    private static final System.Logger LOG = System.getLogger(SnapshotExporter.class.getName());
+
+    private final Disk disk;
+    private final int chunkBytesMin;
+    private final RateLimiter copyLimiter;
+    private final DriverInbox inbox;
+    private final Runnable wake;
+
+    /** What the driver has asked for, in order. The driver has one export at a time. */
+    private final ArrayDeque<Command> commands = new ArrayDeque<>();
+
+    private @Nullable Export export;
+
+    /** Replaces the export with {@code next}, or with none. */
+    private record Command(@Nullable Export next) {}
+
+    private static final class Export {
+        final Snapshot snapshot;
+        final Image image;
+        final List<Integer> checksums = new ArrayList<>();
+        @Nullable ExportFile file;
+        @Nullable Manifest manifest;
+        boolean imageClosed;
+
+        Export(Snapshot snapshot, Image image) {
+            this.snapshot = snapshot;
+            this.image = image;
+        }
+
+        void closeImage() {
+            if (!imageClosed) {
+                imageClosed = true;
+                image.close();
+            }
+        }
+
+        long size() {
+            return file != null ? file.size() : ((SeekableImage) image).size();
+        }
+
+        Bytes read(long offset, int length) throws IOException {
+            if (file != null) {
+                return file.read(offset, length);
+            }
+            Bytes bytes = ((SeekableImage) image).read(offset, length);
+            if (bytes.size() != length) {
+                throw new IllegalStateException(
+                        "SeekableImage.read returned %d bytes instead of %d"
+                                .formatted(bytes.size(), length));
+            }
+            return bytes;
+        }
+    }
+
+    /**
+     * @param copyBytesPerSecond the rate limit for copying an image that is not seekable
+     */
+    public SnapshotExporter(
+            Disk disk, int chunkBytes, long copyBytesPerSecond, DriverInbox inbox, Runnable wake) {
+        this.disk = disk;
+        this.chunkBytesMin = chunkBytes;
+        this.copyLimiter = new RateLimiter(copyBytesPerSecond);
+        this.inbox = inbox;
+        this.wake = wake;
+    }
+
+    /** Takes over {@code image}, and reports {@code ExportReady} or {@code ExportFailed}. */
+    public void start(Snapshot snapshot, Image image) {
+        submit(new Command(new Export(snapshot, image)));
+    }
+
+    /** Closes the export's image and deletes its file. */
+    public void release() {
+        submit(new Command(null));
+    }
+
+    private void submit(Command command) {
+        synchronized (this) {
+            commands.add(command);
+        }
+        wake.run();
+    }
+
+    private synchronized @Nullable Command pollCommand() {
+        return commands.poll();
+    }
+
+    /** Does about one chunk of work, and returns whether there was any. */
+    boolean turn(long now) {
+        Command command = pollCommand();
+        if (command != null) {
+            discard();
+            export = command.next();
+            return true;
+        }
+        Export current = export;
+        if (current == null || current.manifest != null) {
+            return false;
+        }
+        try {
+            if (!(current.image instanceof SeekableImage) && !current.imageClosed) {
+                return copyNextPiece(current, now);
+            }
+            checksumNextChunk(current);
+        } catch (IOException | RuntimeException failure) {
+            fail(current, failure);
+        }
+        return true;
+    }
+
+    private boolean copyNextPiece(Export current, long now) throws IOException {
+        if (!copyLimiter.refillAndCheck(now)) {
+            return false;
+        }
+        ExportFile file = current.file;
+        if (file == null) {
+            file = new ExportFile(disk);
+            current.file = file;
+            file.create();
+        }
+        Bytes piece = current.image.next();
+        if (piece == null) {
+            current.closeImage();
+        } else {
+            file.append(piece);
+            copyLimiter.consume(piece.size());
+        }
+        return true;
+    }
+
+    private void checksumNextChunk(Export current) throws IOException {
+        long size = current.size();
+        int chunkBytes =
+                Math.toIntExact(Math.max(chunkBytesMin, Math.ceilDiv(size, Manifest.CHUNKS_MAX)));
+        long offset = (long) current.checksums.size() * chunkBytes;
+        if (offset < size) {
+            int length = (int) Math.min(chunkBytes, size - offset);
+            current.checksums.add(checksum(current.read(offset, length)));
+            return;
+        }
+        Snapshot snapshot = current.snapshot;
+        current.manifest =
+                new Manifest(
+                        snapshot.lastIncludedIndex(),
+                        snapshot.lastIncludedTerm(),
+                        Codec.encode(snapshot.members()),
+                        size,
+                        chunkBytes,
+                        current.checksums);
+        inbox.report(new DriverInbox.ExportReady(snapshot, size));
+    }
+
+    private static int checksum(Bytes chunk) {
+        CRC32C crc = new CRC32C();
+        crc.update(chunk.buffer());
+        return (int) crc.getValue();
+    }
+
+    /** Returns the requested manifest or chunk, or null if it is not part of the export. */
+    @Nullable Bytes find(Message.FetchSnapshot request) {
+        Export current = export;
+        Manifest manifest = current == null ? null : current.manifest;
+        if (current == null
+                || manifest == null
+                || manifest.index() != request.lastIncludedIndex()
+                || manifest.term() != request.lastIncludedTerm()) {
+            return null;
+        }
+        if (request.offset() == ChunkScheduler.MANIFEST_OFFSET) {
+            return manifest.encode();
+        }
+        if (request.offset() < 0 || request.offset() >= manifest.bytes()) {
+            return null;
+        }
+        int number = (int) (request.offset() / manifest.chunkBytes());
+        try {
+            Bytes chunk =
+                    current.read((long) number * manifest.chunkBytes(), manifest.chunkSize(number));
+            if (checksum(chunk) == manifest.checksums().get(number)) {
+                return chunk;
+            }
+            abandon(current, "chunk " + number + " has changed since it was first read");
+        } catch (IOException | RuntimeException failure) {
+            fail(current, failure);
+        }
+        return null;
+    }
+
+    private void fail(Export current, Exception failure) {
+        if (failure instanceof Disk.NoSpace) {
+            abandon(current, "the disk has no room for a copy");
+            return;
+        }
+        String what = "reading the snapshot at index " + current.snapshot.lastIncludedIndex();
+        inbox.report(new DriverInbox.FatalError(what + " failed: " + failure, failure));
+        discard();
+    }
+
+    private void abandon(Export current, String why) {
+        LOG.log(
+                Level.WARNING,
+                "the snapshot at index %d cannot be sent to a follower, and will be taken again: %s"
+                        .formatted(current.snapshot.lastIncludedIndex(), why));
+        inbox.report(new DriverInbox.ExportFailed(current.snapshot));
+        discard();
+    }
+
+    private void discard() {
+        Export old = export;
+        export = null;
+        if (old == null) {
+            return;
+        }
+        try {
+            old.closeImage();
+            if (old.file != null) {
+                old.file.delete();
+            }
+        } catch (IOException | RuntimeException failure) {
+            inbox.report(
+                    new DriverInbox.FatalError("releasing a snapshot failed: " + failure, failure));
+        }
+    }
+
+    /** Closes all images. Call it after the last turn. The next start deletes the file. */
+    void close() {
+        if (export != null) {
+            export.closeImage();
+        }
+        for (Command command = pollCommand(); command != null; command = pollCommand()) {
+            if (command.next() != null) {
+                command.next().closeImage();
+            }
+        }
+    }
+}
