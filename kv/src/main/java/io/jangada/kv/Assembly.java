@@ -1,11 +1,16 @@
 package io.jangada.kv;
 
+import static io.jangada.kv.Store.FIRST_WRITE_REVISION;
+
+import io.jangada.kv.engine.StorageEngine;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * A snapshot restorer: builds a store from the contents of an {@link Image}. The new store behaves
@@ -14,7 +19,21 @@ import java.util.List;
  */
 public final class Assembly {
 
-    private static final long FIRST_WRITE_REVISION = 2;
+    /** Stores the contents that have passed the checks. */
+    interface Target {
+        void add(KeyValue version);
+
+        void add(EventOrder order);
+
+        /**
+         * Builds the change log, and counts the versions.
+         *
+         * @param revisions receives the revision of each change, in ascending order
+         */
+        SizeAccounting.Totals index(LongConsumer revisions);
+
+        Store open(StoreState state, List<Lease> leases);
+    }
 
     private final long revision;
     private final long compactRevision;
@@ -22,15 +41,43 @@ public final class Assembly {
     private final List<Lease> leases = new ArrayList<>();
     private long leaseKeeper;
     private long leaseGrants;
-    private final List<KeyValue> versions = new ArrayList<>();
-    private final List<EventOrder> eventOrders = new ArrayList<>();
+    private final Target target;
     private @Nullable KeyValue last;
+    private long lastOrderRevision = Long.MIN_VALUE;
+
+    /** During {@link #end}, the next revision that must have a version. */
+    private long nextRevision;
 
     /**
      * Starts a restore with the snapshot's revision, compact revision (-1 for none) and quota
      * alarm.
      */
     public Assembly(long revision, long compactRevision, boolean full) {
+        this(revision, compactRevision, full, new HeapAssembly(revision, compactRevision));
+    }
+
+    /**
+     * Starts a restore that streams the versions into an engine. Its memory does not depend on
+     * their number. {@link #end} returns the store committed, but not flushed. After a failure the
+     * caller must discard the engine.
+     *
+     * @param cacheBytes as for {@link Store#open}
+     * @throws IllegalArgumentException also if the engine holds a store already
+     */
+    public static Assembly onEngine(
+            StorageEngine empty,
+            long cacheBytes,
+            long revision,
+            long compactRevision,
+            boolean full) {
+        return new Assembly(
+                revision,
+                compactRevision,
+                full,
+                new EngineAssembly(empty, cacheBytes, revision, compactRevision));
+    }
+
+    private Assembly(long revision, long compactRevision, boolean full, Target target) {
         check(revision >= 1, "the revision must be at least 1, was " + revision);
         check(
                 compactRevision >= -1 && compactRevision <= revision,
@@ -38,6 +85,7 @@ public final class Assembly {
         this.revision = revision;
         this.compactRevision = compactRevision;
         this.full = full;
+        this.target = target;
     }
 
     /** Sets the id of the current {@link LeaseKeeper}; 0 before the first. */
@@ -53,7 +101,7 @@ public final class Assembly {
 
     /** Adds the next lease. Leases come in ascending order of id, before all versions. */
     public void add(Lease lease) {
-        check(versions.isEmpty(), "a lease follows a key version");
+        check(last == null, "a lease follows a key version");
         check(leases.isEmpty() || lease.id() > leases.getLast().id(), "leases are out of order");
         check(lease.id() != 0, "a lease has id 0");
         check(
@@ -89,7 +137,7 @@ public final class Assembly {
             check(canBeOldest(version), "the first version of a key is missing");
         }
         last = version;
-        versions.add(version);
+        target.add(version);
     }
 
     /**
@@ -98,10 +146,9 @@ public final class Assembly {
      */
     public void add(EventOrder order) {
         check(order.revision() >= compactRevision, "a compacted revision has an event order");
-        check(
-                eventOrders.isEmpty() || order.revision() > eventOrders.getLast().revision(),
-                "event orders are out of order");
-        eventOrders.add(order);
+        check(order.revision() > lastOrderRevision, "event orders are out of order");
+        lastOrderRevision = order.revision();
+        target.add(order);
     }
 
     /** Checks that the lease of a live key exists. */
@@ -151,47 +198,31 @@ public final class Assembly {
     /** Ends the input and returns the store. This object must not be used afterwards. */
     public Store end() {
         checkLease(last);
-        versions.sort(Comparator.comparingLong(KeyValue::modRevision));
-        checkRevisions();
-        restoreEventOrders();
-        return new Store(
-                new LeaseTable.Snapshot(leaseKeeper, leaseGrants, leases),
-                versions,
-                revision,
-                compactRevision,
-                full);
-    }
-
-    /** The sort by revision was stable, so the versions of each revision are in key order. */
-    private void restoreEventOrders() {
-        int end = 0;
-        for (EventOrder order : eventOrders) {
-            int start = end;
-            while (start < versions.size()
-                    && versions.get(start).modRevision() < order.revision()) {
-                start++;
-            }
-            end = start;
-            while (end < versions.size() && versions.get(end).modRevision() == order.revision()) {
-                end++;
-            }
-            order.rearrange(versions.subList(start, end));
-        }
+        nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
+        SizeAccounting.Totals totals = target.index(this::checkRevision);
+        check(nextRevision == revision + 1, "a revision has no version");
+        return target.open(
+                new StoreState(
+                        revision,
+                        compactRevision,
+                        0,
+                        full,
+                        totals,
+                        leaseKeeper,
+                        leaseGrants,
+                        leases.size()),
+                leases);
     }
 
     /**
      * Checks that every revision after the compact revision has a version, since each one changed
      * something. The compact revision itself may have none, if a restore bumped the revision.
      */
-    private void checkRevisions() {
-        long next = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
-        for (KeyValue version : versions) {
-            if (version.modRevision() >= next) {
-                check(version.modRevision() == next, "a revision has no version");
-                next++;
-            }
+    private void checkRevision(long modRevision) {
+        if (modRevision >= nextRevision) {
+            check(modRevision == nextRevision, "a revision has no version");
+            nextRevision++;
         }
-        check(next == revision + 1, "a revision has no version");
     }
 
     private static void check(boolean condition, String what) {

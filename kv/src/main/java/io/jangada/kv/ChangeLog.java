@@ -35,7 +35,7 @@ final class ChangeLog {
     }
 
     /** A position between two changes, used by one thread. */
-    static final class Cursor {
+    static final class Cursor implements ChangeCursor {
         private Chunk chunk;
         private int slot;
 
@@ -43,8 +43,8 @@ final class ChangeLog {
             this.chunk = chunk;
         }
 
-        /** The next change; null if there is none yet. */
-        @Nullable KeyValue peek() {
+        @Override
+        public @Nullable KeyValue peek() {
             while (true) {
                 if (slot == CHUNK_SIZE) {
                     Chunk next = chunk.next;
@@ -65,9 +65,16 @@ final class ChangeLog {
             }
         }
 
-        /** Moves past the change that {@link #peek} returned. */
-        void advance() {
+        @Override
+        public void advance() {
             slot++;
+        }
+
+        @Override
+        public Cursor fork() {
+            Cursor fork = new Cursor(chunk);
+            fork.slot = slot;
+            return fork;
         }
     }
 

@@ -2,11 +2,6 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,26 +10,34 @@ import java.util.function.LongSupplier;
  */
 final class EventCursor {
 
-    private final ChangeLog.Cursor changes;
+    private final VersionReader reader;
+    private final ChangeCursor changes;
     private final LongSupplier keyOrderUntil;
 
-    /** The rest of a revision that was sorted by key. */
-    private final Queue<KeyValue> sorted = new ArrayDeque<>(0);
+    /** The rest of a revision that is read in key order; null once it has ended. */
+    private @Nullable KeyOrderMerge sorted;
 
     /** The revision of the last change that was returned; its order no longer changes. */
     private long revision;
 
-    EventCursor(ChangeLog.Cursor changes, LongSupplier keyOrderUntil) {
-        this.changes = changes;
+    EventCursor(VersionReader reader, long fromRevision, LongSupplier keyOrderUntil) {
+        this.reader = reader;
+        this.changes = reader.changes(fromRevision);
         this.keyOrderUntil = keyOrderUntil;
     }
 
-    /** The next event; null if there is none yet. */
+    /** The next event with its value, which each call reads anew; null if there is none yet. */
     @Nullable KeyValue peek() {
-        if (!sorted.isEmpty()) {
+        Version event = peekVersion();
+        return event == null ? null : reader.load(event);
+    }
+
+    /** The next event, without reading its value; null if there is none yet. */
+    @Nullable Version peekVersion() {
+        if (sorted != null) {
             return sorted.peek();
         }
-        KeyValue change = changes.peek();
+        Version change = changes.peek();
         if (change == null || change.modRevision() == revision) {
             return change;
         }
@@ -42,20 +45,16 @@ final class EventCursor {
         if (revision > keyOrderUntil.getAsLong()) {
             return change;
         }
-        List<KeyValue> events = new ArrayList<>();
-        for (; change != null && change.modRevision() == revision; change = changes.peek()) {
-            events.add(change);
-            changes.advance();
-        }
-        events.sort(Comparator.comparing(KeyValue::key));
-        sorted.addAll(events);
+        sorted = new KeyOrderMerge(changes);
         return sorted.peek();
     }
 
-    /** Moves past the event that {@link #peek} returned. */
+    /** Moves past the event that was peeked at. */
     void advance() {
-        if (sorted.poll() == null) {
+        if (sorted == null) {
             changes.advance();
+        } else if (sorted.advance() == null) {
+            sorted = null;
         }
     }
 }

@@ -63,16 +63,25 @@ public record EventOrder(long revision, List<Integer> ranks) {
 
     /** Rearranges the events of the revision, which are in key order, into this order. */
     void rearrange(List<KeyValue> events) {
-        if (events.size() != ranks.size()) {
-            throw invalid(revision, "has " + ranks.size() + " events, expected " + events.size());
-        }
+        requireEvents(events.size());
         List<KeyValue> byKey = new ArrayList<>(events);
         for (int position = 0; position < byKey.size(); position++) {
             events.set(position, byKey.get(ranks.get(position)));
         }
         if (!equals(of(events))) {
-            throw invalid(revision, "swaps two versions of one key");
+            throw swapsVersions();
         }
+    }
+
+    /** Checks that this order is for a revision of {@code count} events. */
+    void requireEvents(long count) {
+        if (count != ranks.size()) {
+            throw invalid(revision, "has " + ranks.size() + " events, expected " + count);
+        }
+    }
+
+    IllegalArgumentException swapsVersions() {
+        return invalid(revision, "swaps two versions of one key");
     }
 
     private static IllegalArgumentException invalid(long revision, String what) {

@@ -2,35 +2,37 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * A snapshot of a store between two commands: its revisions, its leases and every uncompacted
  * version. {@link Assembly} restores a store from it. Equal stores have equal snapshots, however
  * far their garbage collection has got.
  *
- * <p>The snapshot keeps its versions in memory until it is closed. One thread at a time may iterate
- * over it; that need not be the writer.
+ * <p>The snapshot keeps its versions from being freed until it is closed. One thread at a time may
+ * iterate over it; that need not be the writer.
  */
 public final class Image implements AutoCloseable {
 
+    /** {@link #nextRevision} leaves a revision of more bytes on disk. */
+    private static final long INLINE_REVISION_BYTES_MAX = 1 << 20;
+
     private final Pin pin;
-    private final KeyIndex keyIndex;
-    private final Supplier<EventCursor> eventCursors;
+    private final VersionReader reader;
+    private final long keyOrderUntil;
     private final long revision;
     private final boolean full;
     private final LeaseTable.Snapshot leases;
-    private final Iterator<KeyHistory> histories;
+    private final Iterator<? extends KeyVersions> histories;
 
     /** The remaining versions of the current key. */
-    private Iterator<@Nullable KeyValue> versions = Collections.emptyIterator();
+    private Iterator<? extends Version> versions = Collections.emptyIterator();
 
-    /** Created by the first call of {@link #nextRevision}. */
-    private @Nullable EventCursor events;
+    /** Created by the first call of {@link #nextRevision} or {@link #nextEventOrder}. */
+    private @Nullable ChangeCursor changes;
 
     /**
      * The pin is on the compact revision, so no version in the snapshot is removed until it is
@@ -38,25 +40,25 @@ public final class Image implements AutoCloseable {
      */
     Image(
             Pin compacted,
-            KeyIndex histories,
-            Supplier<EventCursor> eventCursors,
+            VersionReader reader,
+            long keyOrderUntil,
             long revision,
             boolean full,
             LeaseTable.Snapshot leases) {
         this.pin = compacted;
+        this.reader = reader;
+        this.keyOrderUntil = keyOrderUntil;
         this.revision = revision;
         this.full = full;
         this.leases = leases;
-        this.keyIndex = histories;
-        this.eventCursors = eventCursors;
-        this.histories = histories.in(Span.from(Key.EMPTY)).iterator();
+        this.histories = reader.in(Span.from(Key.EMPTY)).iterator();
     }
 
     /**
      * Returns a new iterator over the same snapshot, from its start. Closing either closes both.
      */
     public Image reopen() {
-        return new Image(pin, keyIndex, eventCursors, revision, full, leases);
+        return new Image(pin, reader, keyOrderUntil, revision, full, leases);
     }
 
     /**
@@ -108,38 +110,66 @@ public final class Image implements AutoCloseable {
             }
             versions = histories.next().retainedVersions(pin.revision(), revision).iterator();
         }
-        return versions.next();
+        return reader.load(versions.next());
     }
 
     /**
      * Returns the versions and tombstones of the next revision, in the order of their watch events;
      * an empty list after the last. This walk starts at the compact revision and is independent of
-     * {@link #next}, which also returns the older versions that are still readable.
+     * {@link #next}, which also returns the older versions that are still readable. For a store on
+     * disk, a large list reads each pair on demand, and only until this snapshot is closed.
      */
     public List<KeyValue> nextRevision() {
-        if (events == null) {
-            events = eventCursors.get();
-        }
-        KeyValue event = events.peek();
-        if (event == null || event.modRevision() > revision) {
+        ChangeCursor cursor = changes();
+        Version first = cursor.peek();
+        if (first == null || first.modRevision() > revision) {
             return List.of();
         }
-        long current = event.modRevision();
-        List<KeyValue> written = new ArrayList<>();
-        for (; event != null && event.modRevision() == current; event = events.peek()) {
-            if (current != compactRevision() || isLastOfItsKey(event)) {
-                written.add(event);
+        long current = first.modRevision();
+        ResultBudget budget = ResultBudget.unlimited().streamAbove(INLINE_REVISION_BYTES_MAX);
+        PairCollector written = reader.collector(budget, false);
+        Consumer<Version> collect =
+                event -> {
+                    if (isRetained(event) && budget.tryAdd(event, false)) {
+                        written.add(event);
+                    }
+                };
+        if (current <= keyOrderUntil) {
+            KeyOrderMerge sorted = new KeyOrderMerge(cursor);
+            for (Version event = sorted.peek(); event != null; event = sorted.advance()) {
+                collect.accept(event);
             }
-            events.advance();
+        } else {
+            Version event = first;
+            for (; event != null && event.modRevision() == current; event = cursor.peek()) {
+                collect.accept(event);
+                cursor.advance();
+            }
         }
-        return written;
+        return written.finishUnder(pin);
     }
 
-    /** False only if a transaction that bypassed {@link Rules} wrote the key again. */
+    private ChangeCursor changes() {
+        if (changes == null) {
+            changes = reader.changes(pin.revision());
+        }
+        return changes;
+    }
+
+    /**
+     * False only if a transaction that bypassed {@link Rules} wrote the key again in the compact
+     * revision.
+     */
     @SuppressWarnings("ReferenceEquality")
-    private boolean isLastOfItsKey(KeyValue event) {
-        KeyHistory history = keyIndex.get(event.key());
-        return history != null && history.at(event.modRevision()) == event;
+    private boolean isRetained(Version event) {
+        if (event.modRevision() != compactRevision()) {
+            return true;
+        }
+        KeyVersions history = reader.get(event.key());
+        Version last = history == null ? null : history.at(event.modRevision());
+        return last instanceof StoredVersion stored
+                ? stored.id() == ((StoredVersion) event).id()
+                : last == event;
     }
 
     /**
@@ -147,8 +177,14 @@ public final class Image implements AutoCloseable {
      * returns their order; null after the last.
      */
     public @Nullable EventOrder nextEventOrder() {
-        for (List<KeyValue> next = nextRevision(); !next.isEmpty(); next = nextRevision()) {
-            EventOrder order = EventOrder.of(next);
+        ChangeCursor cursor = changes();
+        Version first = cursor.peek();
+        for (; first != null && first.modRevision() <= revision; first = cursor.peek()) {
+            KeyOrderMerge sorted = new KeyOrderMerge(cursor);
+            EventOrder order =
+                    first.modRevision() <= keyOrderUntil
+                            ? null
+                            : sorted.writeOrder(this::isRetained);
             if (order != null) {
                 return order;
             }

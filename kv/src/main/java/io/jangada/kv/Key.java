@@ -35,6 +35,16 @@ public final class Key implements Comparable<Key> {
         return new Key(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Takes ownership of {@code bytes}, which nothing may modify afterwards. */
+    static Key wrap(byte[] bytes) {
+        return new Key(bytes);
+    }
+
+    /** The bytes themselves, which the caller must not modify. */
+    byte[] array() {
+        return bytes;
+    }
+
     /** The number of bytes. */
     public int size() {
         return bytes.length;

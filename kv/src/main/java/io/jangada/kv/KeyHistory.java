@@ -13,7 +13,7 @@ import java.util.List;
  * any subset of the later versions and ignores them; it treats an empty slot as a later version.
  * Trimming creates a new array and removes only versions that no reader has pinned.
  */
-final class KeyHistory {
+final class KeyHistory implements KeyVersions {
 
     private volatile @Nullable KeyValue[] versions;
 
@@ -24,15 +24,15 @@ final class KeyHistory {
         versions = new @Nullable KeyValue[] {first};
     }
 
-    /** The newest version or tombstone at or below {@code revision}; null if there is none. */
-    @Nullable KeyValue at(long revision) {
+    @Override
+    public @Nullable KeyValue at(long revision) {
         @Nullable KeyValue[] all = versions;
         int visible = countUpTo(all, all.length, revision);
         return visible == 0 ? null : all[visible - 1];
     }
 
-    /** The newest version or tombstone. Only the writer may call this. */
-    KeyValue newest() {
+    @Override
+    public KeyValue newest() {
         KeyValue newest = versions[count - 1];
         if (newest == null) {
             throw new IllegalStateException(
@@ -74,19 +74,17 @@ final class KeyHistory {
         return false;
     }
 
-    /**
-     * A view of the versions up to {@code revision} that a compaction at {@code compacted} retains,
-     * oldest first. The caller must have pinned {@code compacted}.
-     */
-    List<@Nullable KeyValue> retainedVersions(long compacted, long revision) {
+    @Override
+    @SuppressWarnings("NullAway") // the slots up to a published revision are filled
+    public List<KeyValue> retainedVersions(long compacted, long revision) {
         @Nullable KeyValue[] all = versions;
         int end = countUpTo(all, all.length, revision);
         return Arrays.asList(all)
                 .subList(Math.min(firstRetainedSlot(all, all.length, compacted), end), end);
     }
 
-    /** Whether a compaction at {@code compacted} retains any version. */
-    boolean isRetained(long compacted) {
+    @Override
+    public boolean isRetained(long compacted) {
         @Nullable KeyValue[] all = versions;
         int first = firstRetainedSlot(all, all.length, compacted);
         return first < all.length && all[first] != null;

@@ -25,14 +25,6 @@ final class KeyIndex {
     }
 
     /** The histories of a key range, in key order. */
-    Iterable<KeyHistory> in(Span span) {
-        if (span.isSingleKey()) {
-            KeyHistory one = get(span.key());
-            return one == null ? List.of() : List.of(one);
-        }
-        return in(KeyInterval.of(span));
-    }
-
     Iterable<KeyHistory> in(KeyInterval interval) {
         if (interval.end() == null) {
             return ordered.tailMap(interval.start(), true).values();

@@ -9,7 +9,8 @@ package io.jangada.kv;
  * @param lease the id of the key's lease, or 0 for none
  */
 public record KeyValue(
-        Key key, long createRevision, long modRevision, long version, Value value, long lease) {
+        Key key, long createRevision, long modRevision, long version, Value value, long lease)
+        implements Version {
 
     /** Returns the marker of a deletion, which holds only the key and the deleting revision. */
     public static KeyValue tombstone(Key key, long revision) {
@@ -17,6 +18,7 @@ public record KeyValue(
     }
 
     /** Whether this is a deletion. */
+    @Override
     public boolean isTombstone() {
         return version == 0;
     }

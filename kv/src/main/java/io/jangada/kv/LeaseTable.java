@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * All leases and the keys attached to each. Only the writer changes them; a concurrent reader sees
- * each lease as it was before or after a command.
+ * All leases, which are always on the heap; the storage knows their keys. Only the writer changes
+ * them; a concurrent reader sees each lease as it was before or after a command.
  */
 final class LeaseTable {
 
     /** The bytes that a lease counts against the quota, for its objects and map entries. */
     static final long OVERHEAD = 256;
 
-    private final ConcurrentSkipListMap<Long, LeaseWithKeys> byId = new ConcurrentSkipListMap<>();
+    private final VersionStorage storage;
+    private final ConcurrentSkipListMap<Long, Lease> byId = new ConcurrentSkipListMap<>();
 
     /** Accessed only by the writer. */
     private int count;
@@ -27,15 +28,12 @@ final class LeaseTable {
     /** The number of leases ever granted. */
     private volatile long grants;
 
-    private static final class LeaseWithKeys {
-        private volatile Lease lease;
-
-        /** Used as a set. */
-        private final ConcurrentSkipListMap<Key, Boolean> keys = new ConcurrentSkipListMap<>();
-
-        private LeaseWithKeys(Lease lease) {
-            this.lease = lease;
-        }
+    LeaseTable(VersionStorage storage, Snapshot snapshot) {
+        this.storage = storage;
+        snapshot.all.forEach(lease -> byId.put(lease.id(), lease));
+        count = snapshot.all.size();
+        keeper = snapshot.keeper;
+        grants = snapshot.grants;
     }
 
     void setKeeper(long id) {
@@ -50,22 +48,24 @@ final class LeaseTable {
         return byId.containsKey(id);
     }
 
+    long keeper() {
+        return keeper;
+    }
+
+    int count() {
+        return count;
+    }
+
     void grant(long id, long ttl) {
         long number = grants + 1;
-        add(new Lease(id, number, ttl, ttl));
+        save(new Lease(id, number, ttl, ttl));
+        count++;
         grants = number;
     }
 
-    private void add(Lease lease) {
-        byId.put(lease.id(), new LeaseWithKeys(lease));
-        count++;
-    }
-
-    /** Loads the leases of a snapshot. */
-    void restore(Snapshot snapshot) {
-        snapshot.all.forEach(this::add);
-        keeper = snapshot.keeper;
-        grants = snapshot.grants;
+    private void save(Lease lease) {
+        byId.put(lease.id(), lease);
+        storage.saveLease(lease.id(), lease);
     }
 
     long grants() {
@@ -74,52 +74,28 @@ final class LeaseTable {
 
     /** Removes a lease and returns the keys that were attached to it, in order. */
     Iterable<Key> remove(long id) {
-        LeaseWithKeys removed = byId.remove(id);
-        if (removed == null) {
+        if (byId.remove(id) == null) {
             return List.of();
         }
         count--;
-        return removed.keys.keySet();
+        storage.saveLease(id, null);
+        return storage.detachKeys(id);
     }
 
     void setRemaining(long id, long seconds) {
-        LeaseWithKeys entry = byId.get(id);
-        if (entry != null) {
-            Lease old = entry.lease;
-            entry.lease = new Lease(id, old.number(), old.ttl(), Math.clamp(seconds, 0, old.ttl()));
-        }
-    }
-
-    /** Moves a key from one lease to another; 0 means no lease. */
-    void moveKey(Key key, long from, long to) {
-        if (from == to) {
-            return;
-        }
-        LeaseWithKeys before = byId.get(from);
-        if (before != null) {
-            before.keys.remove(key);
-        }
-        LeaseWithKeys after = byId.get(to);
-        if (after != null) {
-            after.keys.put(key, true);
+        Lease old = byId.get(id);
+        if (old != null) {
+            save(new Lease(id, old.number(), old.ttl(), Math.clamp(seconds, 0, old.ttl())));
         }
     }
 
     @Nullable Lease find(long id) {
-        LeaseWithKeys entry = byId.get(id);
-        return entry == null ? null : entry.lease;
+        return byId.get(id);
     }
 
-    /** The attached keys in order; empty if the lease does not exist. */
-    List<Key> keys(long id) {
-        LeaseWithKeys entry = byId.get(id);
-        return entry == null ? List.of() : List.copyOf(entry.keys.keySet());
-    }
-
-    /** Returns the first attached key at or after {@code from}, or null if there is none. */
-    @Nullable Key ceilingKey(long id, Key from) {
-        LeaseWithKeys entry = byId.get(id);
-        return entry == null ? null : entry.keys.ceilingKey(from);
+    /** The attached keys from {@code from} on, in order; none if the lease does not exist. */
+    Iterable<Key> keys(long id, Key from) {
+        return has(id) ? storage.leasedKeys(id, from) : List.of();
     }
 
     /**
@@ -137,7 +113,7 @@ final class LeaseTable {
 
     /** All leases, ordered by id. */
     List<Lease> all() {
-        return byId.values().stream().map(entry -> entry.lease).toList();
+        return List.copyOf(byId.values());
     }
 
     long bytes() {

@@ -1,18 +1,25 @@
 package io.jangada.kv;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+
 /**
- * Pins a revision: its versions stay in memory and readable until the pin is closed, even if the
- * revision is compacted meanwhile. Any thread may read through a pin; one thread closes it. Pins
- * never expire, so the owner must limit how long it keeps one.
+ * Pins a revision: its versions stay readable until the pin is closed, even if the revision is
+ * compacted meanwhile. Any thread may read through a pin or close it. Pins never expire, so the
+ * owner must limit how long it keeps one.
  */
 public final class Pin implements AutoCloseable {
 
-    private final Store store;
+    private static final VarHandle CLOSED =
+            VarHandles.field(MethodHandles.lookup(), "closed", boolean.class);
+
+    private final VersionStorage storage;
     private final long revision;
     private volatile boolean closed;
 
-    Pin(Store store, long revision) {
-        this.store = store;
+    /** Takes over a pin that the caller has registered. */
+    Pin(VersionStorage storage, long revision) {
+        this.storage = storage;
         this.revision = revision;
     }
 
@@ -44,19 +51,22 @@ public final class Pin implements AutoCloseable {
         return view().page(span, limit, bytesMax, keysOnly);
     }
 
-    private RevisionView view() {
+    RevisionView view() {
+        requireOpen();
+        return new RevisionView(storage.reader(this), revision);
+    }
+
+    void requireOpen() {
         if (closed) {
             throw new IllegalStateException("the pin of revision " + revision + " is closed");
         }
-        return store.view(this);
     }
 
     /** Releases the revision. Idempotent. */
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            store.release(this);
+        if (CLOSED.compareAndSet(this, false, true)) {
+            storage.pins().release(revision);
         }
     }
 }

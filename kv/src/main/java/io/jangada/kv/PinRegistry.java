@@ -2,6 +2,8 @@ package io.jangada.kv;
 
 import java.lang.invoke.VarHandle;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -14,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class PinRegistry {
 
     private final ConcurrentSkipListMap<Long, Integer> pinCounts = new ConcurrentSkipListMap<>();
+    private final Queue<Runnable> unusedActions = new ConcurrentLinkedQueue<>();
 
     /** Versions that only revisions below this need may have been removed. */
     private volatile long floor = Long.MIN_VALUE;
@@ -32,6 +35,28 @@ final class PinRegistry {
     void release(long revision) {
         pinCounts.computeIfPresent(
                 revision, (ignored, readers) -> readers == 1 ? null : readers - 1);
+        runIfUnused();
+    }
+
+    /** Pins a revision that is protected already, by another pin or because the writer calls. */
+    void retain(long revision) {
+        pinCounts.merge(revision, 1, Integer::sum);
+    }
+
+    /** Runs {@code action} once, as soon as nothing is pinned. */
+    void whenUnused(Runnable action) {
+        unusedActions.add(action);
+        runIfUnused();
+    }
+
+    private void runIfUnused() {
+        VarHandle.fullFence();
+        while (!unusedActions.isEmpty() && pinCounts.isEmpty()) {
+            Runnable action = unusedActions.poll();
+            if (action != null) {
+                action.run();
+            }
+        }
     }
 
     /**

@@ -2,6 +2,8 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
+
 /**
  * Reads a key range at one revision. The result is a {@link Result.RangeResult}.
  *
@@ -111,6 +113,19 @@ public record Range(
         public boolean isByKey() {
             return target == Target.KEY && order != Order.DESCENDING;
         }
+
+        /** Compares the target field alone. To compare values, they must have been loaded. */
+        Comparator<Version> comparator() {
+            Comparator<Version> ascending =
+                    switch (target) {
+                        case KEY -> Comparator.comparing(Version::key);
+                        case VERSION -> Comparator.comparingLong(Version::version);
+                        case CREATE -> Comparator.comparingLong(Version::createRevision);
+                        case MOD -> Comparator.comparingLong(Version::modRevision);
+                        case VALUE -> Comparator.comparing(each -> ((KeyValue) each).value());
+                    };
+            return order == Order.DESCENDING ? ascending.reversed() : ascending;
+        }
     }
 
     /** Inclusive bounds on the revisions of a key; 0 means no bound. */
@@ -128,7 +143,7 @@ public record Range(
             return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) == 0;
         }
 
-        boolean admits(KeyValue kv) {
+        boolean admits(Version kv) {
             return (minModRevision == 0 || kv.modRevision() >= minModRevision)
                     && (maxModRevision == 0 || kv.modRevision() <= maxModRevision)
                     && (minCreateRevision == 0 || kv.createRevision() >= minCreateRevision)

@@ -1,8 +1,7 @@
 package io.jangada.kv;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -27,19 +26,20 @@ final class RangeCompares implements Predicate<Compare> {
     private static final int DIRECT_MAX = 2;
 
     /**
-     * The live keys of one segment, as seen by one compare target.
+     * The live keys of one segment, as seen by one compare target. It holds {@linkplain #rank
+     * ranks} rather than keys or values, which may be large.
      *
-     * @param min null if the segment has no live key, and so is {@code max}
-     * @param matched the operands of {@code NOT_EQUAL} compares that some key is equal to
+     * @param min above {@code max} if the segment has no live key
+     * @param matched the ranks of the operands that some key is equal to
      */
-    private record Summary(
-            @Nullable KeyValue min, @Nullable KeyValue max, NavigableSet<KeyValue> matched) {}
+    private record Summary(int min, int max, NavigableSet<Integer> matched) {}
 
     private final RevisionView view;
     private final List<Compare> compares;
     private final TreeSet<Key> bounds = new TreeSet<>();
     private final Map<Compare.Target, TreeMap<Key, Summary>> summaries =
             new EnumMap<>(Compare.Target.class);
+    private final Map<Compare.Target, List<Version>> operands = new EnumMap<>(Compare.Target.class);
 
     private RangeCompares(RevisionView view, List<Compare> compares) {
         this.view = view;
@@ -84,16 +84,15 @@ final class RangeCompares implements Predicate<Compare> {
         if (compare.span().isSingleKey() || interval.isEmpty()) {
             return view.evaluate(compare);
         }
-        Comparator<KeyValue> order = order(compare.target());
-        KeyValue operand = operand(compare);
+        int operand = rank(compare.target(), operand(compare));
         boolean any = false;
         Key start = interval.start();
         while (start != null && !Objects.equals(start, interval.end())) {
             Summary summary = summary(compare.target(), start);
-            if (summary.min != null && summary.max != null) {
+            if (summary.min <= summary.max) {
                 any = true;
-                int min = order.compare(summary.min, operand);
-                int max = order.compare(summary.max, operand);
+                int min = Integer.compare(summary.min, operand);
+                int max = Integer.compare(summary.max, operand);
                 boolean holds =
                         switch (compare.relation()) {
                             case EQUAL -> min == 0 && max == 0;
@@ -117,29 +116,43 @@ final class RangeCompares implements Predicate<Compare> {
     }
 
     private Summary summarize(Compare.Target target, Key start) {
-        Comparator<KeyValue> order = order(target);
-        TreeSet<KeyValue> operands = new TreeSet<>(order);
-        for (Compare compare : compares) {
-            if (compare.target() == target && compare.relation() == Compare.Relation.NOT_EQUAL) {
-                operands.add(operand(compare));
-            }
-        }
-        TreeSet<KeyValue> matched = new TreeSet<>(order);
-        KeyValue min = null;
-        KeyValue max = null;
-        for (KeyHistory history :
-                view.keyIndex().in(new KeyInterval(start, bounds.higher(start)))) {
-            KeyValue kv = view.liveVersion(history);
+        TreeSet<Integer> matched = new TreeSet<>();
+        int min = Integer.MAX_VALUE;
+        int max = -1;
+        for (KeyVersions history :
+                view.versions().in(new KeyInterval(start, bounds.higher(start)))) {
+            Version kv = view.liveVersion(history);
             if (kv == null) {
                 continue;
             }
-            min = min == null || order.compare(kv, min) < 0 ? kv : min;
-            max = max == null || order.compare(kv, max) > 0 ? kv : max;
-            if (operands.remove(kv)) {
-                matched.add(kv);
+            int rank = rank(target, target == Compare.Target.VALUE ? view.versions().load(kv) : kv);
+            min = Math.min(min, rank);
+            max = Math.max(max, rank);
+            if (rank % 2 == 1) {
+                matched.add(rank);
             }
         }
         return new Summary(min, max, matched);
+    }
+
+    /**
+     * The place of a version among the sorted operands of a target: {@code 2i + 1} if it is equal
+     * to operand i, and {@code 2i} if it lies just before that one.
+     */
+    private int rank(Compare.Target target, Version version) {
+        List<Version> sorted = operands.computeIfAbsent(target, this::sortOperands);
+        int found = Collections.binarySearch(sorted, version, order(target));
+        return found >= 0 ? 2 * found + 1 : 2 * (-found - 1);
+    }
+
+    private List<Version> sortOperands(Compare.Target target) {
+        TreeSet<Version> distinct = new TreeSet<>(order(target));
+        for (Compare compare : compares) {
+            if (compare.target() == target) {
+                distinct.add(operand(compare));
+            }
+        }
+        return List.copyOf(distinct);
     }
 
     /** Returns the operand in the shape of a stored version, so that one comparator orders both. */
@@ -148,13 +161,13 @@ final class RangeCompares implements Predicate<Compare> {
         return new KeyValue(Key.EMPTY, number, number, number, compare.value(), number);
     }
 
-    private static Comparator<KeyValue> order(Compare.Target target) {
+    private static Comparator<Version> order(Compare.Target target) {
         return switch (target) {
-            case VERSION -> Comparator.comparingLong(KeyValue::version);
-            case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-            case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-            case LEASE -> Comparator.comparingLong(KeyValue::lease);
-            case VALUE -> Comparator.comparing(KeyValue::value);
+            case VERSION -> Comparator.comparingLong(Version::version);
+            case CREATE -> Comparator.comparingLong(Version::createRevision);
+            case MOD -> Comparator.comparingLong(Version::modRevision);
+            case LEASE -> Comparator.comparingLong(Version::lease);
+            case VALUE -> Comparator.comparing(each -> ((KeyValue) each).value());
         };
     }
 }

@@ -1,5 +1,9 @@
 package io.jangada.kv;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
 /**
  * Limits the result of one request. A budget never changes what a command does to the store, or
  * whether the store refuses it, so members may apply the same command with different budgets.
@@ -21,6 +25,10 @@ public final class ResultBudget {
     private long keys;
     private long scanned;
     private boolean exceeded;
+    private long inlineBytes = Long.MAX_VALUE;
+
+    /** The lists that were created within this budget, and pin the store. */
+    private final List<StoredPairs> streamed = new ArrayList<>(0);
 
     /**
      * Creates a budget with three inclusive limits, none of which may be negative.
@@ -54,6 +62,24 @@ public final class ResultBudget {
     }
 
     /**
+     * Lets a store {@linkplain Store#isOnDisk on disk} leave pairs there: once the result has more
+     * than {@code inlineBytes}, as {@link #bytesOf} counts them, the list being built and all later
+     * ones are {@link StoredPairs}. The caller must then {@linkplain StoredPairs#release release}
+     * the result, even if the budget is exceeded. The previous pair of a put is always read at
+     * once. This changes neither the contents of a result nor whether it exceeds the budget.
+     *
+     * @return this budget
+     */
+    public ResultBudget streamAbove(long inlineBytes) {
+        if (inlineBytes < 0) {
+            throw new IllegalArgumentException(
+                    "inlineBytes must not be negative, was " + inlineBytes);
+        }
+        this.inlineBytes = inlineBytes;
+        return this;
+    }
+
+    /**
      * Returns the size of a result: the key, the value and 256 bytes for each pair in it. The quota
      * counts a stored version in the same way.
      */
@@ -76,6 +102,9 @@ public final class ResultBudget {
     }
 
     private static long bytesOf(Iterable<KeyValue> pairs) {
+        if (pairs instanceof StoredPairs stored) {
+            return stored.bytes();
+        }
         long sum = 0;
         for (KeyValue pair : pairs) {
             sum += bytesOf(pair);
@@ -98,11 +127,43 @@ public final class ResultBudget {
     }
 
     /** Counts one pair of the result; returns false if the result has no room for it. */
-    boolean tryAdd(KeyValue pair, boolean keyOnly) {
-        bytes += SizeAccounting.cost(pair.key(), keyOnly ? Value.EMPTY : pair.value());
+    boolean tryAdd(Version pair, boolean keyOnly) {
+        return tryAdd(pair.key().size(), keyOnly ? 0 : Version.valueSize(pair));
+    }
+
+    boolean tryAdd(int keySize, int valueSize) {
+        bytes += SizeAccounting.OVERHEAD + keySize + valueSize;
         keys++;
         exceeded |= bytes > bytesMax || keys > keysMax;
         return !exceeded;
+    }
+
+    /** Whether the result has outgrown what may be loaded at once. */
+    boolean isStreaming() {
+        return bytes > inlineBytes;
+    }
+
+    void addStreamed(StoredPairs pairs) {
+        streamed.add(pairs);
+    }
+
+    /** Builds a result. If that throws, the budget is as before and no new list stays open. */
+    Result rollBackOnFailure(Supplier<Result> request) {
+        long bytesBefore = bytes;
+        long keysBefore = keys;
+        long scannedBefore = scanned;
+        boolean exceededBefore = exceeded;
+        streamed.clear();
+        try {
+            return request.get();
+        } catch (RuntimeException failure) {
+            bytes = bytesBefore;
+            keys = keysBefore;
+            scanned = scannedBefore;
+            exceeded = exceededBefore;
+            streamed.forEach(StoredPairs::close);
+            throw failure;
+        }
     }
 
     /** Counts one key that a range visits; returns false if the range has to stop. */

@@ -2,14 +2,11 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.RandomAccess;
 
 /** Executes range reads and compares at one revision, which the caller must have pinned. */
-record RevisionView(KeyIndex keyIndex, long revision) {
+record RevisionView(VersionReader versions, long revision) {
 
     /** A sorted range with a limit sorts and cuts its candidates when it has this many extra. */
     private static final int SORT_BATCH = 1024;
@@ -31,11 +28,11 @@ record RevisionView(KeyIndex keyIndex, long revision) {
                         ? Math.clamp(range.limit(), 1, Integer.MAX_VALUE)
                         : Integer.MAX_VALUE;
         boolean byKey = range.sort().isByKey();
-        List<KeyValue> kvs = new ArrayList<>();
+        PairCollector kvs = versions.collector(budget, range.keysOnly());
         long count = 0;
         long matches = 0;
-        for (KeyHistory history : keyIndex.in(range.span())) {
-            KeyValue kv = liveVersion(history);
+        for (KeyVersions history : versions.in(range.span())) {
+            Version kv = liveVersion(history);
             // Members collect garbage at different times, and must reach the same result.
             if ((kv != null || history.isRetained(compacted)) && !budget.tryScan()) {
                 break;
@@ -49,43 +46,22 @@ record RevisionView(KeyIndex keyIndex, long revision) {
             }
             matches++;
             if (!byKey) {
-                kvs.add(kv);
+                kvs.addCandidate(kv);
                 if (kvs.size() >= 2L * limit + SORT_BATCH) {
-                    sortAndLimit(kvs, range.sort(), limit);
+                    kvs.sortAndLimit(range.sort(), limit);
                 }
             } else if (matches <= limit && budget.tryAdd(kv, range.keysOnly())) {
                 kvs.add(kv);
             }
         }
         if (!byKey && !budget.isExceeded()) {
-            sortAndLimit(kvs, range.sort(), limit);
-            kvs.forEach(kv -> budget.tryAdd(kv, range.keysOnly()));
+            kvs.sortAndLimit(range.sort(), limit);
+            kvs.countCandidates();
         }
         if (budget.isExceeded()) {
             return new Result.RangeResult(current, List.of(), false, 0);
         }
-        List<KeyValue> found = List.copyOf(kvs);
-        return new Result.RangeResult(
-                current, range.keysOnly() ? new KeysOnly(found) : found, matches > limit, count);
-    }
-
-    /** Hides the values of stored versions, at the cost of one reference per key. */
-    private static final class KeysOnly extends AbstractList<KeyValue> implements RandomAccess {
-        private final List<KeyValue> versions;
-
-        KeysOnly(List<KeyValue> versions) {
-            this.versions = versions;
-        }
-
-        @Override
-        public KeyValue get(int index) {
-            return versions.get(index).withoutValue();
-        }
-
-        @Override
-        public int size() {
-            return versions.size();
-        }
+        return new Result.RangeResult(current, kvs.finish(revision), matches > limit, count);
     }
 
     /**
@@ -95,15 +71,15 @@ record RevisionView(KeyIndex keyIndex, long revision) {
     Page page(Span span, long limit, long bytesMax, boolean keysOnly) {
         List<KeyValue> kvs = new ArrayList<>();
         long bytes = 0;
-        for (KeyHistory history : keyIndex.in(span)) {
-            KeyValue kv = liveVersion(history);
+        for (KeyVersions history : versions.in(span)) {
+            Version kv = liveVersion(history);
             if (kv == null) {
                 continue;
             }
             if (kvs.size() == limit || bytes >= bytesMax) {
                 return new Page(List.copyOf(kvs), kv.key());
             }
-            KeyValue one = keysOnly ? kv.withoutValue() : kv;
+            KeyValue one = keysOnly ? Version.withValue(kv, Value.EMPTY) : versions.load(kv);
             kvs.add(one);
             bytes += SizeAccounting.cost(one.key(), one.value());
         }
@@ -113,8 +89,8 @@ record RevisionView(KeyIndex keyIndex, long revision) {
     /** Whether a compare is true. */
     boolean evaluate(Compare compare) {
         boolean any = false;
-        for (KeyHistory history : keyIndex.in(compare.span())) {
-            KeyValue kv = liveVersion(history);
+        for (KeyVersions history : versions.in(compare.span())) {
+            Version kv = liveVersion(history);
             if (kv == null) {
                 continue;
             }
@@ -126,36 +102,19 @@ record RevisionView(KeyIndex keyIndex, long revision) {
         return any || evaluateOnMissingKey(compare);
     }
 
-    @Nullable KeyValue liveVersion(KeyHistory history) {
-        KeyValue version = history.at(revision);
+    @Nullable Version liveVersion(KeyVersions history) {
+        Version version = history.at(revision);
         return version == null || version.isTombstone() ? null : version;
     }
 
-    /** The sort is stable, so keys that compare equal stay in key order. */
-    private static void sortAndLimit(List<KeyValue> kvs, Range.Sort sort, int limit) {
-        Comparator<KeyValue> ascending = comparator(sort.target());
-        kvs.sort(sort.order() == Range.Order.DESCENDING ? ascending.reversed() : ascending);
-        kvs.subList(Math.min(limit, kvs.size()), kvs.size()).clear();
-    }
-
-    private static Comparator<KeyValue> comparator(Range.Target target) {
-        return switch (target) {
-            case KEY -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparingLong(KeyValue::version);
-            case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-            case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-            case VALUE -> Comparator.comparing(KeyValue::value);
-        };
-    }
-
-    private static boolean evaluate(Compare compare, KeyValue kv) {
+    private boolean evaluate(Compare compare, Version kv) {
         int order =
                 switch (compare.target()) {
                     case VERSION -> Long.compare(kv.version(), compare.number());
                     case CREATE -> Long.compare(kv.createRevision(), compare.number());
                     case MOD -> Long.compare(kv.modRevision(), compare.number());
                     case LEASE -> Long.compare(kv.lease(), compare.number());
-                    case VALUE -> kv.value().compareTo(compare.value());
+                    case VALUE -> versions.load(kv).value().compareTo(compare.value());
                 };
         return evaluate(compare.relation(), order);
     }

@@ -1,6 +1,6 @@
 package io.jangada.kv;
 
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the live keys and the bytes of all uncompacted versions, for the quota. It ignores whether
@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * the writer.
  *
  * <p>A compaction at revision C discards the versions replaced or deleted at or before C, and the
- * tombstones before C. Both are known at write time, so this class stores for each revision the
+ * tombstones before C. Both are known at write time, so the storage keeps for each revision the
  * total that a compaction there discards, and compacting is one lookup.
  */
 final class SizeAccounting {
@@ -18,18 +18,14 @@ final class SizeAccounting {
      */
     static final long OVERHEAD = 256;
 
-    private static final int CHUNK_BITS = 12;
-    private static final int CHUNK_MASK = (1 << CHUNK_BITS) - 1;
+    /** The counts between two revisions. The fields of {@link SizeAccounting} explain them. */
+    record Totals(long keys, long writtenBytes, long compactedBytes, long replacedBytes) {
+        static final Totals ZERO = new Totals(0, 0, 0, 0);
 
-    /**
-     * For each revision, the cumulative bytes that a compaction there discards; stored in chunks.
-     */
-    private final TreeMap<Long, long[]> discardedByRevision = new TreeMap<>();
-
-    private long[] newest = new long[1 << CHUNK_BITS];
-
-    /** The chunk number of {@link #newest}; -1 at first. */
-    private long newestNumber = -1;
+        long bytes() {
+            return writtenBytes - compactedBytes;
+        }
+    }
 
     private long keys;
     private long writtenBytes;
@@ -41,16 +37,32 @@ final class SizeAccounting {
     /** Bytes of the tombstones in the current revision. */
     private long tombstoneBytes;
 
+    SizeAccounting(Totals totals) {
+        keys = totals.keys;
+        writtenBytes = totals.writtenBytes;
+        compactedBytes = totals.compactedBytes;
+        replacedBytes = totals.replacedBytes;
+    }
+
     static long cost(Key key, Value value) {
         return OVERHEAD + key.size() + value.size();
     }
 
-    private static long cost(KeyValue version) {
-        return cost(version.key(), version.value());
+    static long cost(Version version) {
+        return OVERHEAD + version.key().size() + Version.valueSize(version);
     }
 
-    /** Counts a new version. */
-    void add(KeyValue version) {
+    /** Counts a new version that replaces {@code old}, or is the first of its key. */
+    void add(@Nullable Version old, Version version) {
+        if (old != null && !old.isTombstone()) {
+            keys--;
+            replacedBytes += cost(old);
+        } else if (old != null && old.modRevision() == version.modRevision()) {
+            // A duplicate key in one transaction: the tombstone was overwritten within its
+            // revision.
+            tombstoneBytes -= cost(old);
+            replacedBytes += cost(old);
+        }
         writtenBytes += cost(version);
         if (version.isTombstone()) {
             tombstoneBytes += cost(version);
@@ -59,39 +71,21 @@ final class SizeAccounting {
         }
     }
 
-    /** Counts a new version that replaces {@code old}. */
-    void replace(KeyValue old, KeyValue version) {
-        if (!old.isTombstone()) {
-            keys--;
-            replacedBytes += cost(old);
-        } else if (old.modRevision() == version.modRevision()) {
-            // A duplicate key in one transaction: the tombstone was overwritten within its
-            // revision.
-            tombstoneBytes -= cost(old);
-            replacedBytes += cost(old);
-        }
-        add(version);
-    }
-
-    /** Ends {@code revision}. Must be called for each revision in order. */
-    void endRevision(long revision) {
-        if (revision >> CHUNK_BITS != newestNumber) {
-            newestNumber = revision >> CHUNK_BITS;
-            newest = new long[1 << CHUNK_BITS];
-            discardedByRevision.put(newestNumber, newest);
-        }
-        newest[(int) revision & CHUNK_MASK] = replacedBytes;
+    /** Ends a revision, and returns the cumulative bytes that a compaction there discards. */
+    long endRevision() {
+        long discarded = replacedBytes;
         replacedBytes += tombstoneBytes;
         tombstoneBytes = 0;
+        return discarded;
     }
 
-    /** Subtracts the bytes that a compaction at {@code revision} discards. */
-    void compact(long revision) {
-        long[] chunk = discardedByRevision.get(revision >> CHUNK_BITS);
-        if (chunk != null) {
-            compactedBytes = Math.max(compactedBytes, chunk[(int) revision & CHUNK_MASK]);
-        }
-        discardedByRevision.headMap(revision >> CHUNK_BITS).clear();
+    /** Counts a compaction at a revision for which {@link #endRevision} returned this total. */
+    void compact(long discardedBytes) {
+        compactedBytes = Math.max(compactedBytes, discardedBytes);
+    }
+
+    Totals totals() {
+        return new Totals(keys, writtenBytes, compactedBytes, replacedBytes);
     }
 
     /** The number of live keys. */

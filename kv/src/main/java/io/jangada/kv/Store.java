@@ -2,31 +2,45 @@ package io.jangada.kv;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.NotCachedException;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.WriteBatch;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 
 /**
- * The in-memory multi-version (MVCC) key-value store. Only one thread, the writer, may call {@link
- * #apply}, {@link #collectGarbage} and {@link #snapshot}. Any thread may call the other methods,
- * which never block.
+ * The multi-version (MVCC) key-value store, on the heap or {@linkplain #open on a storage engine}.
+ * Both give the same results. Only one thread, the writer, may call {@link #apply}, {@link
+ * #commit}, {@link #collectGarbage} and {@link #snapshot}. Any thread may call the other methods.
  *
  * <p>A reader pins the last {@link #revision() published} revision and reads only versions up to
  * it. A revision is published after its whole command, so readers see all of a transaction or none
  * of it.
+ *
+ * <p>A store on the heap never blocks. On an engine, a method that reads or writes keys may wait
+ * for the disk, and throws {@link EngineException} if the engine fails. Once {@link #apply} has
+ * thrown, the store must be opened again.
  */
 public final class Store {
 
-    private final KeyIndex keyIndex = new KeyIndex();
-    private final LeaseTable leases = new LeaseTable();
-    private final RevisionWriter writer = new RevisionWriter(keyIndex, leases);
-    private final PinRegistry pins = new PinRegistry();
+    static final long FIRST_WRITE_REVISION = 2;
+
+    private final VersionStorage storage;
+    private final LeaseTable leases;
+    private final RevisionWriter writer;
     private final QuotaAlarm quotaAlarm;
+    private final long compactedBytesAtStart;
 
     /** Makes versions visible: the writer writes it last, and every reader reads it first. */
-    private volatile long published = 1;
+    private volatile long published;
 
-    private volatile long compacted = -1;
+    private volatile long compacted;
 
     /** The events of each revision up to this one are in key order, later ones in write order. */
     private volatile long keyOrderUntil;
@@ -35,31 +49,109 @@ public final class Store {
     private volatile long keys;
     private volatile long compactedBytes;
 
-    /** An empty store. */
+    /** An empty store on the heap. */
     public Store() {
-        quotaAlarm = new QuotaAlarm(false);
+        this(new HeapStorage(), StoreState.EMPTY, List.of());
     }
 
-    /** Restores a store from a snapshot; {@code versions} are in revision order. */
-    Store(
-            LeaseTable.Snapshot leaseState,
-            List<KeyValue> versions,
-            long revision,
-            long compactRevision,
-            boolean full) {
-        quotaAlarm = new QuotaAlarm(full);
-        leases.restore(leaseState);
-        writer.restore(versions, revision, compactRevision);
-        compacted = compactRevision;
+    Store(VersionStorage storage, StoreState state, List<Lease> granted) {
+        this.storage = storage;
+        leases =
+                new LeaseTable(
+                        storage,
+                        new LeaseTable.Snapshot(state.leaseKeeper(), state.leaseGrants(), granted));
+        writer = new RevisionWriter(storage, leases, state.revision(), state.totals());
+        quotaAlarm = new QuotaAlarm(state.full());
+        compactedBytesAtStart = writer.compactedBytes();
+        compacted = state.compactRevision();
+        keyOrderUntil = state.keyOrderUntil();
         bytes = writer.bytes();
         keys = writer.keys();
-        published = revision;
+        published = state.revision();
+    }
+
+    /**
+     * Opens the store in an engine as it was at the last {@link #commit}, and undoes whatever was
+     * written after that. An empty engine gives an empty store. Only the undo and the number of
+     * leases add to the time that this takes. The caller still owns the engine, and closes it.
+     *
+     * @param cacheBytes the heap for cached keys and unwritten changes; not negative
+     * @throws EngineException if the engine fails, is corrupt, or has the format of a later release
+     */
+    public static Store open(StorageEngine engine, long cacheBytes) {
+        return EngineStorage.open(engine, cacheBytes, true);
+    }
+
+    /**
+     * Opens a store as {@link #open} does, but never writes to the engine. {@link #apply}, {@link
+     * #commit} and {@link #collectGarbage} throw {@link IllegalStateException}. So do {@link
+     * #leasedKeys} and {@link #nextLeasedKey} if the engine holds writes that {@link #open} would
+     * undo; all other reads ignore those.
+     */
+    public static Store openReadOnly(StorageEngine engine, long cacheBytes) {
+        return EngineStorage.open(engine, cacheBytes, false);
+    }
+
+    /**
+     * Writes the commands since the last commit to the engine, together with {@code ownerWrites}.
+     * After a crash, {@link #open} finds both or neither; {@link StorageEngine#flush} makes them
+     * durable. Readers see a command without waiting for its commit, and one commit for many
+     * commands is faster than one each. Only the writer may call this, between commands.
+     *
+     * @param ownerWrites writes to the table {@code METADATA}, whose keys must not be empty or
+     *     start with a zero byte. The batch is not changed
+     * @throws IllegalStateException if the store is on the heap, or a command has thrown
+     */
+    public void commit(WriteBatch ownerWrites) {
+        if (!(storage instanceof EngineStorage onEngine)) {
+            throw new IllegalStateException("a store on the heap has no engine to commit to");
+        }
+        onEngine.commit(
+                new StoreState(
+                        published,
+                        compacted,
+                        keyOrderUntil,
+                        quotaAlarm.isFull(),
+                        writer.totals(),
+                        leases.keeper(),
+                        leases.grants(),
+                        leases.count()),
+                ownerWrites);
+    }
+
+    /** Whether the store is on an engine, so that reading keys may wait for the disk. */
+    public boolean isOnDisk() {
+        return storage instanceof EngineStorage;
+    }
+
+    /** The engine that holds this store; null if it is on the heap. */
+    public @Nullable StorageEngine engine() {
+        return storage instanceof EngineStorage onEngine ? onEngine.engine() : null;
+    }
+
+    /**
+     * Returns the corruption or I/O error that any thread has met in this store or in its engine;
+     * null if there is none. A record that is missing or cannot be decoded is corruption. This
+     * never blocks or throws.
+     */
+    public @Nullable EngineException failure() {
+        return storage instanceof EngineStorage onEngine ? onEngine.failure() : null;
+    }
+
+    /**
+     * Runs {@code whenUnused} once, as soon as no read, {@link Pin}, {@link Image} or {@link
+     * StoredPairs} of this store is open: now, or on the thread that closes the last. The owner
+     * calls this after it has replaced the store, to close the engine. A read that starts even
+     * later may throw {@link EngineException}, and should be repeated on the new store.
+     */
+    public void retire(Runnable whenUnused) {
+        storage.pins().whenUnused(whenUnused);
     }
 
     /**
      * Applies a command atomically. Only the writer may call this. The command must have passed
-     * {@link Rules}; it is then either applied or rejected with a {@link Refusal}, and never
-     * throws.
+     * {@link Rules}; it is then either applied or rejected with a {@link Refusal}, and throws only
+     * if the engine fails.
      *
      * @param quotaBytes the quota of the member that proposed the command, which is stored with it
      *     so that all members decide alike
@@ -73,6 +165,13 @@ public final class Store {
      * {@code budget}. The result is incomplete if the budget is exceeded afterwards.
      */
     public Result apply(Command command, long quotaBytes, ResultBudget budget) {
+        storage.startCommand();
+        Result result = budget.rollBackOnFailure(() -> applyCommand(command, quotaBytes, budget));
+        storage.endCommand();
+        return result;
+    }
+
+    private Result applyCommand(Command command, long quotaBytes, ResultBudget budget) {
         if (quotaAlarm.updateAndReject(command, bytes, quotaBytes)) {
             return Refusal.NO_SPACE;
         }
@@ -102,7 +201,7 @@ public final class Store {
     private void publish() {
         bytes = writer.bytes();
         keys = writer.keys();
-        long revision = writer.commit();
+        long revision = writer.endCommand();
         if (revision != published) {
             published = revision;
         }
@@ -142,7 +241,9 @@ public final class Store {
             case Range range -> {
                 RevisionView now = writer.view();
                 RevisionView view =
-                        range.revision() > 0 ? new RevisionView(keyIndex, range.revision()) : now;
+                        range.revision() > 0
+                                ? new RevisionView(storage.reader(), range.revision())
+                                : now;
                 yield view.range(range, writer.revision(), compacted, budget);
             }
             case Put put -> writer.put(put, budget);
@@ -206,31 +307,24 @@ public final class Store {
         }
         writer.compact(revision);
         compacted = revision;
-        compactedBytes = writer.compactedBytes();
+        compactedBytes = writer.compactedBytes() - compactedBytesAtStart;
         return new Result.CompactResult(published);
     }
 
     /**
      * Incremental garbage collection: frees versions that are compacted and not pinned. Only the
-     * writer may call this, between commands. With three steps for each change made, heap use
-     * follows {@link #bytes}.
+     * writer may call this, between commands. With three steps for each change made, the space in
+     * use follows {@link #bytes}.
+     *
+     * <p>On an engine, this frees only what a {@linkplain #commit committed} compaction discards,
+     * and needs no commit itself. It also asks the engine to give freed space back to the file
+     * system, so call it now and then even if it has returned false.
      *
      * @param steps the maximum number of changes to visit
      * @return whether more can be freed now
      */
     public boolean collectGarbage(int steps) {
-        long target = compacted;
-        if (!writer.hasGarbage(target)) {
-            return false;
-        }
-        long floor = pins.raiseFloor(target);
-        for (int step = 0; step < steps; step++) {
-            if (!writer.hasGarbage(floor)) {
-                return false;
-            }
-            writer.collectOne(floor);
-        }
-        return writer.hasGarbage(floor);
+        return storage.collectGarbage(compacted, steps);
     }
 
     /**
@@ -254,9 +348,26 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result range(Range range, ResultBudget budget) {
+        return range(storage.reader(), range, budget);
+    }
+
+    /**
+     * Reads as {@link #range(Range, ResultBudget)} does, but returns null where that would wait for
+     * the disk. The budget is then unchanged.
+     */
+    public @Nullable Result tryRange(Range range, ResultBudget budget) {
+        try {
+            return budget.rollBackOnFailure(() -> range(storage.cachedReader(), range, budget));
+        } catch (NotCachedException onDisk) {
+            return null;
+        }
+    }
+
+    private Result range(VersionReader reader, Range range, ResultBudget budget) {
         if (range.revision() <= 0) {
             try (Pin now = pin()) {
-                return view(now).range(range, now.revision(), budget);
+                return new RevisionView(reader, now.revision())
+                        .range(range, now.revision(), budget);
             }
         }
         long current = published;
@@ -265,7 +376,9 @@ public final class Store {
             return refusal;
         }
         try (Pin pinned = tryPin(range.revision())) {
-            return pinned == null ? Refusal.COMPACTED : view(pinned).range(range, current, budget);
+            return pinned == null
+                    ? Refusal.COMPACTED
+                    : new RevisionView(reader, range.revision()).range(range, current, budget);
         }
     }
 
@@ -283,13 +396,29 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result txn(Txn txn, ResultBudget budget) {
+        return budget.rollBackOnFailure(() -> txn(storage.reader(), txn, budget));
+    }
+
+    /**
+     * Reads as {@link #txn(Txn, ResultBudget)} does, but returns null where that would wait for the
+     * disk. The budget is then unchanged.
+     */
+    public @Nullable Result tryTxn(Txn txn, ResultBudget budget) {
+        try {
+            return budget.rollBackOnFailure(() -> txn(storage.cachedReader(), txn, budget));
+        } catch (NotCachedException onDisk) {
+            return null;
+        }
+    }
+
+    private Result txn(VersionReader reader, Txn txn, ResultBudget budget) {
         if (!txn.isReadOnly()) {
             throw new IllegalArgumentException(
                     "the transaction is not read-only; apply it as a command");
         }
         try (Pin now = pin()) {
             long current = now.revision();
-            TxnPlan plan = TxnPlan.of(txn, view(now));
+            TxnPlan plan = TxnPlan.of(txn, new RevisionView(reader, current));
             Refusal refusal = plan.check(operation -> checkReadable(operation, current));
             if (refusal != null) {
                 return refusal;
@@ -298,7 +427,8 @@ public final class Store {
             try (Pin oldest = tryPin(plan.oldestRead(current))) {
                 return oldest == null
                         ? Refusal.COMPACTED
-                        : plan.run(operation -> read(operation, now, budget), () -> current);
+                        : plan.run(
+                                operation -> read(reader, operation, now, budget), () -> current);
             }
         }
     }
@@ -307,12 +437,13 @@ public final class Store {
         return operation instanceof Range range ? checkReadable(range.revision(), current) : null;
     }
 
-    private Result.Answer read(Operation operation, Pin now, ResultBudget budget) {
+    private static Result.Answer read(
+            VersionReader reader, Operation operation, Pin now, ResultBudget budget) {
         if (!(operation instanceof Range range)) {
             throw new IllegalArgumentException("a read-only transaction may contain only ranges");
         }
         long at = range.revision() > 0 ? range.revision() : now.revision();
-        return new RevisionView(keyIndex, at).range(range, now.revision(), budget);
+        return new RevisionView(reader, at).range(range, now.revision(), budget);
     }
 
     /** Pins the current revision. The caller must close the pin. */
@@ -336,16 +467,12 @@ public final class Store {
      * Pins a revision, even a compacted one; returns null if its versions may have been removed.
      */
     @Nullable Pin tryPin(long revision) {
-        return pins.tryPin(revision) ? new Pin(this, revision) : null;
-    }
-
-    void release(Pin pin) {
-        pins.release(pin.revision());
+        return storage.pins().tryPin(revision) ? new Pin(storage, revision) : null;
     }
 
     /** The events from {@code revision} on. The caller must have pinned it. */
     EventCursor changes(long revision) {
-        return new EventCursor(writer.changes(revision), () -> keyOrderUntil);
+        return new EventCursor(storage.reader(), revision, () -> keyOrderUntil);
     }
 
     /**
@@ -360,14 +487,24 @@ public final class Store {
     /**
      * The version that {@code change} replaced. The caller must have pinned the revision before it.
      */
-    @Nullable KeyValue previousVersion(KeyValue change) {
-        KeyHistory history = keyIndex.get(change.key());
-        KeyValue old = history == null ? null : history.at(change.modRevision() - 1);
+    @Nullable KeyValue previousVersion(Version change) {
+        Version old = peekPreviousVersion(change);
+        return old == null ? null : load(old);
+    }
+
+    /** As {@link #previousVersion}, but does not read the value. */
+    @Nullable Version peekPreviousVersion(Version change) {
+        Version old = storage.reader().before(change);
         return old == null || old.isTombstone() ? null : old;
     }
 
+    /** Returns {@code version} with its value. The caller must have pinned it. */
+    KeyValue load(Version version) {
+        return storage.reader().load(version);
+    }
+
     RevisionView view(Pin pin) {
-        return new RevisionView(keyIndex, pin.revision());
+        return pin.view();
     }
 
     /**
@@ -377,11 +514,10 @@ public final class Store {
     public Image snapshot() {
         // The floor is never above the compact revision, so pinning that always succeeds.
         Pin pin = requireNonNull(tryPin(compacted));
-        long sortedUntil = keyOrderUntil;
         return new Image(
                 pin,
-                keyIndex,
-                () -> new EventCursor(writer.changes(pin.revision()), () -> sortedUntil),
+                storage.reader(pin),
+                keyOrderUntil,
                 published,
                 quotaAlarm.isFull(),
                 leases.snapshot());
@@ -411,8 +547,13 @@ public final class Store {
     }
 
     /** The keys that are attached to a lease, in order. */
+    @SuppressWarnings("try")
     public List<Key> leasedKeys(long id) {
-        return leases.keys(id);
+        List<Key> attached = new ArrayList<>();
+        try (Pin ignored = pin()) { // keeps a retired store open
+            leases.keys(id, Key.EMPTY).forEach(attached::add);
+        }
+        return Collections.unmodifiableList(attached);
     }
 
     /**
@@ -427,8 +568,12 @@ public final class Store {
      * Returns the first key at or after {@code from} that is attached to a lease, or null if there
      * is none. Unlike {@link #leasedKeys}, this copies nothing.
      */
+    @SuppressWarnings("try")
     public @Nullable Key nextLeasedKey(long id, Key from) {
-        return leases.ceilingKey(id, from);
+        try (Pin ignored = isOnDisk() ? pin() : null) { // keeps a retired store open
+            Iterator<Key> attached = leases.keys(id, from).iterator();
+            return attached.hasNext() ? attached.next() : null;
+        }
     }
 
     /** The revision of the last change; 1 in an empty store. */
@@ -452,7 +597,7 @@ public final class Store {
 
     /**
      * The total that compactions have taken off {@link #bytes} since this object was created. What
-     * this grows by while a {@link #snapshot} is open stays in memory until it is closed.
+     * this grows by while a {@link #snapshot} is open is not freed until it is closed.
      */
     public long compactedBytes() {
         return compactedBytes;

@@ -32,6 +32,16 @@ public final class Value implements Comparable<Value> {
         return new Value(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Takes ownership of {@code bytes}, which nothing may modify afterwards. */
+    static Value wrap(byte[] bytes) {
+        return new Value(bytes);
+    }
+
+    /** The bytes themselves, which the caller must not modify. */
+    byte[] array() {
+        return bytes;
+    }
+
     /** The number of bytes. */
     public int size() {
         return bytes.length;

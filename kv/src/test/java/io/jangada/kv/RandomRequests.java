@@ -18,10 +18,17 @@ import java.util.function.Supplier;
 final class RandomRequests {
 
     private final Random random;
+    private final String padding;
     private long revision = 1;
 
     RandomRequests(Random random) {
+        this(random, "");
+    }
+
+    /** Appends {@code padding} to some of the values. */
+    RandomRequests(Random random, String padding) {
         this.random = random;
+        this.padding = padding;
     }
 
     /** Makes later requests use revisions near this one. */
@@ -157,7 +164,8 @@ final class RandomRequests {
     }
 
     private Value value() {
-        return Value.of("v".repeat(random.nextInt(3)) + random.nextInt(3));
+        String text = "v".repeat(random.nextInt(3)) + random.nextInt(3);
+        return Value.of(text.endsWith("0") ? text : text + padding);
     }
 
     private <T> T one(T[] all) {

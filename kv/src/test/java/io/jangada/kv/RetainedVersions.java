@@ -12,11 +12,12 @@ final class RetainedVersions {
     static List<KeyValue> versions(Store store) {
         List<KeyValue> versions = new ArrayList<>();
         try (Pin pin = store.pin()) {
-            for (KeyHistory history : store.view(pin).keyIndex().in(Span.from(Key.EMPTY))) {
+            VersionReader reader = store.view(pin).versions();
+            for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
                 int first = versions.size();
-                KeyValue version = history.at(Long.MAX_VALUE);
+                Version version = history.at(Long.MAX_VALUE);
                 while (version != null) {
-                    versions.add(first, version);
+                    versions.add(first, reader.load(version));
                     version = history.at(version.modRevision() - 1);
                 }
             }

@@ -1,0 +1,19 @@
+package io.jangada.kv;
+
+import org.jspecify.annotations.Nullable;
+
+/** A position between two changes, in write order. It reads no values. Used by one thread. */
+interface ChangeCursor {
+
+    /** The next change; null if there is none yet. */
+    @Nullable Version peek();
+
+    /** Moves past the change that {@link #peek} returned. */
+    void advance();
+
+    /** Returns an independent cursor at the same position. */
+    ChangeCursor fork();
+
+    /** Tells the cursor that this many are in use together, and share the memory of one. */
+    default void shareReadAhead(int cursors) {}
+}

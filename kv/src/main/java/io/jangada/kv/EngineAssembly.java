@@ -1,0 +1,173 @@
+package io.jangada.kv;
+
+import io.jangada.kv.Records.Change;
+import io.jangada.kv.Records.Position;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/**
+ * Restores a store into an engine. Versions arrive in key order and get ascending ids, so values
+ * are only appended, and the engine sorts the changes by revision. One pass over the uncompacted
+ * changes then writes the summaries of the revisions. The commit record comes last.
+ */
+final class EngineAssembly implements Assembly.Target {
+
+    private final StorageEngine engine;
+    private final EngineMemory memory;
+    private final long revision;
+    private final long firstLoggedRevision;
+    private final CorruptionLatch corruption = new CorruptionLatch();
+    private final Records records = new Records(corruption);
+    private final WriteBuffer buffer;
+    private final EngineReader buffered;
+    private final VersionRecords versionRecords;
+    private final SizeAccounting sizes = new SizeAccounting(SizeAccounting.Totals.ZERO);
+    private @Nullable StoredVersion last;
+    private long nextId = 1;
+
+    EngineAssembly(StorageEngine engine, long cacheBytes, long revision, long compactRevision) {
+        if (!EngineStorage.isEmpty(engine)) {
+            throw new IllegalArgumentException("the engine holds a store already");
+        }
+        this.engine = engine;
+        this.memory = new EngineMemory(cacheBytes);
+        this.revision = revision;
+        this.firstLoggedRevision = Math.max(Store.FIRST_WRITE_REVISION, compactRevision);
+        this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
+        this.buffered = buffer.over(engine);
+        this.versionRecords = new VersionRecords(buffer);
+    }
+
+    @Override
+    public void add(KeyValue version) {
+        StoredVersion replaced = last != null && last.key().equals(version.key()) ? last : null;
+        last = versionRecords.write(replaced, version, nextId++);
+        if (version.modRevision() < firstLoggedRevision) {
+            sizes.add(null, version);
+        }
+        buffer.writeIfFull();
+    }
+
+    /** Parks the order in the engine, as the versions of its revision may not have arrived. */
+    @Override
+    public void add(EventOrder order) {
+        RecordOutput out = new RecordOutput(Long.BYTES + order.ranks().size());
+        out.putLong(order.revision());
+        order.ranks().forEach(rank -> out.putVarint(rank));
+        buffer.put(Table.METADATA, Records.eventOrderKey(order.revision()), out.toArray());
+        buffer.writeIfFull();
+    }
+
+    private RecordCursor cursor(Table table, byte[] from, byte @Nullable [] to) {
+        return new RecordCursor(buffered, table, from, to, memory.readAheadBytes());
+    }
+
+    @Override
+    public SizeAccounting.Totals index(LongConsumer revisions) {
+        RecordCursor orders =
+                cursor(Table.METADATA, Records.EVENT_ORDERS_START, Records.EVENT_ORDERS_END);
+        for (RecordCursor.Entry order = orders.poll(); order != null; order = orders.poll()) {
+            rearrange(decodeOrder(order.value()));
+            buffer.delete(Table.METADATA, order.key());
+        }
+        RecordCursor changes =
+                cursor(Table.CHANGES, Position.startOf(firstLoggedRevision).key(), null);
+        // The compact revision may have no change; any other gap is rejected by the caller.
+        for (long current = firstLoggedRevision; current <= revision; current++) {
+            RecordCursor.Entry first = changes.peek();
+            if (first != null) {
+                revisions.accept(records.position(first.key()).revision());
+            } else if (current > firstLoggedRevision) {
+                break;
+            }
+            summarize(current, changes);
+        }
+        return sizes.totals();
+    }
+
+    private EventOrder decodeOrder(byte[] record) {
+        RecordInput in = corruption.input(record, "an event order");
+        long orderRevision = in.getLong();
+        List<Integer> ranks = new ArrayList<>();
+        while (in.hasRemaining()) {
+            ranks.add(in.getSize());
+        }
+        return new EventOrder(orderRevision, ranks);
+    }
+
+    /**
+     * Copies the changes of a revision into the order of their events. The originals stay, because
+     * a version is looked up by its id.
+     */
+    private void rearrange(EventOrder order) {
+        int[] positionOf = new int[order.ranks().size()];
+        for (int position = 0; position < positionOf.length; position++) {
+            positionOf[order.ranks().get(position)] = position;
+        }
+        Position firstCopy = new Position(order.revision(), Records.FIRST_COPY_SLOT);
+        RecordCursor byKey =
+                cursor(Table.CHANGES, Position.startOf(order.revision()).key(), firstCopy.key());
+        int rank = 0;
+        boolean swapped = false;
+        for (RecordCursor.Entry record = byKey.poll(); record != null; record = byKey.poll()) {
+            if (rank < positionOf.length) {
+                Change change = records.change(records.position(record.key()), record.value());
+                StoredVersion replaced = change.replaced();
+                swapped |=
+                        replaced != null
+                                && replaced.modRevision() == order.revision()
+                                && positionOf[rank] < positionOf[rank - 1];
+                Position copy = new Position(order.revision(), firstCopy.slot() + positionOf[rank]);
+                buffer.put(Table.CHANGES, copy.key(), record.value());
+                buffer.writeIfFull();
+            }
+            rank++;
+        }
+        order.requireEvents(rank);
+        if (swapped) {
+            throw order.swapsVersions();
+        }
+    }
+
+    /** Counts the changes of one revision, which are next in {@code changes}. */
+    private void summarize(long current, RecordCursor changes) {
+        long count = 0;
+        boolean reordered = false;
+        for (RecordCursor.Entry record = changes.peek(); record != null; record = changes.peek()) {
+            Position position = records.position(record.key());
+            if (position.revision() != current) {
+                break;
+            }
+            changes.poll();
+            reordered |= position.isCopy();
+            if (!position.isCopy()) {
+                Change change = records.change(position, record.value());
+                sizes.add(change.replaced(), change.version());
+                count++;
+            }
+        }
+        buffer.put(
+                Table.CHANGES,
+                Position.startOf(current).key(),
+                Records.encode(new Records.Summary(count, sizes.endRevision(), reordered)));
+        buffer.writeIfFull();
+    }
+
+    @Override
+    public Store open(StoreState state, List<Lease> leases) {
+        for (Lease lease : leases) {
+            buffer.put(Table.METADATA, Records.leaseKey(lease.id()), Records.encode(lease));
+            buffer.writeIfFull();
+        }
+        EngineStorage.initialize(buffer, new Records.Commit(state, nextId));
+        buffer.write();
+        return Store.open(engine, memory.cacheBytes());
+    }
+}

@@ -1,0 +1,346 @@
+package io.jangada.kv;
+
+import io.jangada.kv.Records.Commit;
+import io.jangada.kv.Records.Position;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Keeps versions in a {@link StorageEngine}. Commands write to a buffer, which goes to the engine
+ * with the next commit record, or without one if it is full. Opening undoes the latter.
+ */
+final class EngineStorage implements VersionStorage {
+
+    /** Reclaiming space may rewrite all data, so it waits for this much garbage... */
+    static final long RECLAIM_BYTES_MIN = 4 << 20;
+
+    /** ...and for one byte of garbage to this many that remain. */
+    static final int LIVE_BYTES_PER_RECLAIMED = 4;
+
+    private final StorageEngine engine;
+    private final EngineMemory memory;
+    private final boolean writable;
+    private final PinRegistry pins = new PinRegistry();
+    private final CorruptionLatch corruption = new CorruptionLatch();
+    private final Records records = new Records(corruption);
+    private final WriteBuffer buffer;
+    private final EngineReader buffered;
+    private final VersionRecords versionRecords;
+    private final HeadCache cache;
+    private final EngineVersionReader reader;
+    private final EngineVersionReader cachedReader;
+    private final EngineGarbageCollector collector;
+
+    /** Whether a read-only store has found writes that it could not undo. */
+    private final boolean hasUncommittedRecords;
+
+    /** Written before the store publishes that revision. */
+    private volatile long completedRevision;
+
+    // The remaining fields belong to the writer.
+
+    /** The leases that changed since the last commit. Only a commit writes them. */
+    private final TreeMap<Long, Optional<Lease>> changedLeases = new TreeMap<>();
+
+    private StoreState committed;
+    private long nextId;
+    private long revisionChanges;
+
+    /** Stays set if a command or a commit throws, so that half of one is never committed. */
+    private boolean writing;
+
+    private boolean awaitsCommit;
+    private @Nullable CompletableFuture<Void> reclaiming;
+    private long reclaimingBytes;
+
+    static Store open(StorageEngine engine, long cacheBytes, boolean writable) {
+        EngineStorage storage = new EngineStorage(engine, new EngineMemory(cacheBytes), writable);
+        return new Store(storage, storage.committed, storage.readLeases());
+    }
+
+    private EngineStorage(StorageEngine engine, EngineMemory memory, boolean writable) {
+        this.engine = engine;
+        this.memory = memory;
+        this.writable = writable;
+        buffer = new WriteBuffer(engine, memory.writeBufferBytes());
+        buffered = buffer.over(engine);
+        versionRecords = new VersionRecords(buffer);
+        cache = new HeadCache(memory.headCacheBytes());
+        reader = new EngineVersionReader(this, buffered, records, cache, null);
+        cachedReader =
+                new EngineVersionReader(this, buffer.over(engine.cached()), records, cache, null);
+        if (isEmpty(engine)) {
+            // The first batch thus has a commit record, and an engine without one is corrupt.
+            initialize(buffer, new Commit(StoreState.EMPTY, 1));
+        }
+        Commit commit =
+                records.commit(metadata(buffered, corruption, Records.COMMIT_KEY, "commit"));
+        byte[] progress = metadata(buffered, corruption, Records.GARBAGE_KEY, "garbage collection");
+        collector =
+                new EngineGarbageCollector(
+                        reader,
+                        buffer,
+                        cache,
+                        corruption.input(progress, "the garbage collection record"));
+        committed = commit.state();
+        completedRevision = committed.revision();
+        nextId = commit.nextId();
+        byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
+        RecordCursor uncommitted = reader.cursor(Table.CHANGES, firstUncommitted, null);
+        if (writable && uncommitted.peek() != null) {
+            versionRecords.undo(uncommitted, commit, buffered, corruption);
+        }
+        hasUncommittedRecords = uncommitted.peek() != null;
+    }
+
+    /** Whether the engine has no record of a store. It may have records of the store's owner. */
+    static boolean isEmpty(StorageEngine engine) {
+        byte[] first = {};
+        return engine.get(Table.METADATA, Records.COMMIT_KEY) == null
+                && new RecordCursor(engine, Table.METADATA, new byte[] {0}, new byte[] {1}, 0)
+                                .peek()
+                        == null
+                && new RecordCursor(engine, Table.CHANGES, first, null, 0).peek() == null;
+    }
+
+    /** Writes the records that every store has. */
+    static void initialize(WriteBuffer buffer, Commit commit) {
+        buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(commit));
+        buffer.put(
+                Table.METADATA,
+                Records.GARBAGE_KEY,
+                EngineGarbageCollector.initialProgress(commit.state().compactRevision()));
+    }
+
+    private static byte[] metadata(
+            EngineReader from, CorruptionLatch corruption, byte[] key, String name) {
+        byte[] record = from.get(Table.METADATA, key);
+        if (record == null) {
+            throw corruption.missing("the " + name + " record");
+        }
+        return record;
+    }
+
+    private List<Lease> readLeases() {
+        List<Lease> leases = new ArrayList<>();
+        reader.cursor(Table.METADATA, Records.LEASES_START, Records.LEASES_END)
+                .map(record -> records.lease(record.value()))
+                .forEachRemaining(leases::add);
+        if (leases.size() != committed.leaseCount()) {
+            throw corruption.record(
+                    "it has " + leases.size() + " leases, expected " + committed.leaseCount());
+        }
+        return leases;
+    }
+
+    StorageEngine engine() {
+        return engine;
+    }
+
+    EngineMemory memory() {
+        return memory;
+    }
+
+    CorruptionLatch corruption() {
+        return corruption;
+    }
+
+    @Nullable EngineException failure() {
+        EngineException failure = engine.failure();
+        return failure == null ? corruption.found() : failure;
+    }
+
+    long completedRevision() {
+        return completedRevision;
+    }
+
+    /**
+     * Pins what the caller has just read at {@code revision}. A read within a command pins the
+     * revision before it, as the command may go on to replace what was read.
+     */
+    Pin retain(long revision) {
+        long pinned = Math.min(revision, completedRevision);
+        pins.retain(pinned);
+        return new Pin(this, pinned);
+    }
+
+    @Override
+    public PinRegistry pins() {
+        return pins;
+    }
+
+    @Override
+    public VersionReader reader() {
+        return reader;
+    }
+
+    @Override
+    public EngineVersionReader reader(Pin pin) {
+        return new EngineVersionReader(this, buffered, records, cache, pin);
+    }
+
+    @Override
+    public VersionReader cachedReader() {
+        return cachedReader;
+    }
+
+    private void requireWritable() {
+        if (!writable) {
+            throw new IllegalStateException("the store was opened read-only");
+        }
+        if (writing) {
+            throw new IllegalStateException(
+                    "a write failed halfway; open the store again to undo it", failure());
+        }
+    }
+
+    @Override
+    public void startCommand() {
+        requireWritable();
+        writing = true;
+        awaitsCommit = true;
+    }
+
+    @Override
+    public void endCommand() {
+        writing = false;
+    }
+
+    @Override
+    public void append(@Nullable KeyVersions history, KeyValue pair) {
+        if (history == null && pair.isTombstone()) {
+            throw corruption.missing("a key that is attached to a lease");
+        }
+        StoredVersion replaced = history == null ? null : (StoredVersion) history.newest();
+        StoredVersion version = versionRecords.write(replaced, pair, nextId++);
+        // A large delete would otherwise fill the cache with tombstones.
+        cache.update(pair.key(), pair.isTombstone() ? null : version);
+        revisionChanges++;
+        buffer.writeIfFull();
+    }
+
+    @Override
+    public void endRevision(long revision, long discardedBytes) {
+        buffer.put(
+                Table.CHANGES,
+                Position.startOf(revision).key(),
+                Records.encode(new Records.Summary(revisionChanges, discardedBytes, false)));
+        revisionChanges = 0;
+        completedRevision = revision;
+    }
+
+    @Override
+    public long compact(long revision) {
+        if (revision < Store.FIRST_WRITE_REVISION) {
+            return 0;
+        }
+        byte[] summary = buffered.get(Table.CHANGES, Position.startOf(revision).key());
+        if (summary == null) {
+            throw corruption.missing("the summary of revision " + revision);
+        }
+        return records.summary(summary).discardedBytes();
+    }
+
+    @Override
+    public void saveLease(long id, @Nullable Lease lease) {
+        changedLeases.put(id, Optional.ofNullable(lease));
+    }
+
+    @Override
+    public Iterable<Key> leasedKeys(long id, Key from) {
+        if (hasUncommittedRecords) {
+            throw new IllegalStateException(
+                    "the keys of leases are unknown until the store is opened for writing");
+        }
+        return () ->
+                reader.cursor(Table.KEYS, Records.leasedKey(id, from), Records.leasedKeysEnd(id))
+                        .startWithOne()
+                        .map(record -> Records.keyOfLeased(record.key()));
+    }
+
+    void commit(StoreState state, WriteBatch ownerWrites) {
+        requireWritable();
+        for (WriteBatch.Write write : ownerWrites.writes()) {
+            if (write.table() != Table.METADATA || write.key().length == 0 || write.key()[0] == 0) {
+                throw new IllegalArgumentException(
+                        "the owner may write only METADATA keys that start with a non-zero byte");
+            }
+        }
+        for (WriteBatch.Write write : ownerWrites.writes()) {
+            setMetadata(write.key(), write.value());
+        }
+        changedLeases.forEach((id, lease) ->
+                setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
+        changedLeases.clear();
+        buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(new Commit(state, nextId)));
+        writing = true;
+        buffer.write();
+        writing = false;
+        committed = state;
+        awaitsCommit = false;
+        reclaimSpace();
+    }
+
+    private void setMetadata(byte[] key, byte @Nullable [] value) {
+        if (value == null) {
+            buffer.delete(Table.METADATA, key);
+        } else {
+            buffer.put(Table.METADATA, key, value);
+        }
+    }
+
+    /** Ignores {@code compacted}, as a compaction that is not committed may yet be undone. */
+    @Override
+    public boolean collectGarbage(long compacted, int steps) {
+        requireWritable();
+        boolean more = false;
+        if (collector.hasGarbage(committed.compactRevision())) {
+            long floor = pins.raiseFloor(committed.compactRevision());
+            if (collector.hasGarbage(floor)) {
+                collector.collect(floor, steps);
+                more = collector.hasGarbage(floor);
+                if (!awaitsCommit) {
+                    buffer.write();
+                }
+            }
+        }
+        if (!awaitsCommit) {
+            reclaimSpace();
+        }
+        return more;
+    }
+
+    /**
+     * Starts to reclaim space once enough was freed. The count is lowered only when the engine has
+     * finished, so a restart before that starts again.
+     */
+    private void reclaimSpace() {
+        if (reclaiming != null) {
+            if (!reclaiming.isDone() || reclaiming.isCompletedExceptionally()) {
+                return; // the engine reports its own failure
+            }
+            reclaiming = null;
+            collector.reclaimed(reclaimingBytes);
+            buffer.write();
+            var unused = engine.flush();
+        }
+        long enough =
+                Math.max(RECLAIM_BYTES_MIN, committed.totals().bytes() / LIVE_BYTES_PER_RECLAIMED);
+        if (collector.freedBytes() >= enough
+                && !collector.hasGarbage(committed.compactRevision())) {
+            reclaimingBytes = collector.freedBytes();
+            reclaiming = engine.reclaimSpace();
+        }
+    }
+}

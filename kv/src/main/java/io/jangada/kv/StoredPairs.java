@@ -1,0 +1,120 @@
+package io.jangada.kv;
+
+import java.util.AbstractList;
+import java.util.List;
+import java.util.RandomAccess;
+
+/**
+ * A list of pairs that stay on disk until {@link #get} reads them, one at a time. A store returns
+ * it where a result outgrows {@link ResultBudget#streamAbove}. It takes about 8 to 16 bytes of heap
+ * for each pair, and answers from those all that this class declares, except {@link #get}.
+ *
+ * <p>The list pins its versions until it is closed, so the receiver of a result must {@link
+ * #release} it. Any thread may read or close the list. It is unmodifiable.
+ */
+public final class StoredPairs extends AbstractList<KeyValue>
+        implements RandomAccess, AutoCloseable {
+
+    private final PackedVersions versions;
+    private final boolean keysOnly;
+    private final EngineVersionReader reader;
+    private final Pin pin;
+    private final long bytes;
+
+    StoredPairs(PackedVersions versions, boolean keysOnly, EngineVersionReader reader, Pin pin) {
+        this.versions = versions;
+        this.keysOnly = keysOnly;
+        this.reader = reader;
+        this.pin = pin;
+        long sum = 0;
+        for (int index = 0; index < versions.size(); index++) {
+            sum += SizeAccounting.OVERHEAD + keySize(index) + valueSize(index);
+        }
+        this.bytes = sum;
+    }
+
+    /** Closes every list of this class in {@code result}, also in nested transactions. */
+    public static void release(Result result) {
+        switch (result) {
+            case Result.RangeResult range -> release(range.kvs());
+            case Result.DeleteResult delete -> release(delete.prevs());
+            case Result.TxnResult txn -> txn.results().forEach(StoredPairs::release);
+            case Result.PutResult ignored -> {}
+            case Result.CompactResult ignored -> {}
+            case Result.Done ignored -> {}
+            case Refusal ignored -> {}
+        }
+    }
+
+    private static void release(List<KeyValue> pairs) {
+        if (pairs instanceof StoredPairs stored) {
+            stored.close();
+        }
+    }
+
+    /**
+     * Reads a pair, and may wait for the disk.
+     *
+     * @throws IllegalStateException if the list is closed
+     * @throws io.jangada.kv.engine.EngineException if the engine fails
+     */
+    @Override
+    public KeyValue get(int index) {
+        pin.requireOpen();
+        StoredVersion version = reader.read(versions.get(index).position());
+        return keysOnly ? Version.withValue(version, Value.EMPTY) : reader.load(version);
+    }
+
+    @Override
+    public int size() {
+        return versions.size();
+    }
+
+    /** The size of all pairs, as {@link ResultBudget#bytesOf} counts it. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** The size of a pair's key, in bytes. */
+    public int keySize(int index) {
+        return versions.get(index).keySize();
+    }
+
+    /** The size of a pair's value, in bytes; 0 if the range asked only for keys. */
+    public int valueSize(int index) {
+        int stored = versions.get(index).valueSize();
+        return keysOnly ? 0 : stored;
+    }
+
+    /** The {@link KeyValue#createRevision} of a pair. */
+    public long createRevision(int index) {
+        return versions.get(index).createRevision();
+    }
+
+    /** The {@link KeyValue#modRevision} of a pair. */
+    public long modRevision(int index) {
+        return versions.get(index).modRevision();
+    }
+
+    /** The {@link KeyValue#version} of a pair. */
+    public long version(int index) {
+        return versions.get(index).version();
+    }
+
+    /** The {@link KeyValue#lease} of a pair. */
+    public long lease(int index) {
+        return versions.get(index).lease();
+    }
+
+    /** Describes the list without reading it. */
+    @Override
+    public String toString() {
+        return size() + " stored pairs of " + bytes + " bytes";
+    }
+
+    /** Releases the versions. Idempotent. */
+    @Override
+    public void close() {
+        pin.close();
+    }
+}

@@ -1,0 +1,38 @@
+package io.jangada.kv;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * Reads a {@link VersionStorage}. Any thread may use it for the revisions that it has pinned, and
+ * may or may not see keys that were added after them.
+ */
+interface VersionReader {
+
+    /** The versions of a key; null if it has none. */
+    @Nullable KeyVersions get(Key key);
+
+    /** The keys of an interval, in order. */
+    Iterable<? extends KeyVersions> in(KeyInterval interval);
+
+    default Iterable<? extends KeyVersions> in(Span span) {
+        if (span.isSingleKey()) {
+            KeyVersions one = get(span.key());
+            return one == null ? List.<KeyVersions>of() : List.of(one);
+        }
+        return in(KeyInterval.of(span));
+    }
+
+    /** Returns {@code version} with its value. */
+    KeyValue load(Version version);
+
+    /** The version or tombstone of the key at the revision before {@code change}, if any. */
+    @Nullable Version before(Version change);
+
+    /** A cursor before the first change at or after {@code revision}. */
+    ChangeCursor changes(long revision);
+
+    /** Starts a list of pairs for a result that counts against {@code budget}. */
+    PairCollector collector(ResultBudget budget, boolean keysOnly);
+}

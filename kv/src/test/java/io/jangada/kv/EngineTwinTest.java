@@ -1,0 +1,360 @@
+package io.jangada.kv;
+
+import static io.jangada.kv.StoreFixtures.QUOTA;
+import static io.jangada.kv.StoreFixtures.collectAllGarbage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * Holds a store on an engine against one on the heap, operation for operation, through commits,
+ * garbage collection, crashes and restores.
+ */
+final class EngineTwinTest {
+
+    private static final byte[] APPLIED_KEY = {'a'};
+
+    /** From a write after each version and no cache, up to no write before the commit. */
+    private static final long[] CACHE_BYTES = {0, 4_000, 20_000, 1 << 20};
+
+    @Test
+    void engineMatchesHeap() {
+        run(0, 24);
+    }
+
+    @Test
+    @Tag("long")
+    void engineMatchesHeapOnManySeeds() {
+        run(24, Integer.getInteger("jangada.twinSeeds", 400));
+    }
+
+    private static void run(int from, int to) {
+        for (int seed = from; seed < to; seed++) {
+            try {
+                new Scenario(seed).run();
+            } catch (RuntimeException | AssertionError failure) {
+                throw new AssertionError("seed " + seed, failure);
+            }
+        }
+    }
+
+    private static final class Scenario {
+
+        /** Something open in both stores, which must read alike until it is closed. */
+        private record Held(Runnable compare, Runnable close) {}
+
+        private final Random random;
+        private final RandomRequests requests;
+        private final long cacheBytes;
+        private final MemoryEngineDirectory directory = new MemoryEngineDirectory();
+
+        /** What both stores did since {@link #base}; a commit records the length of this log. */
+        private final List<Consumer<Store>> log = new ArrayList<>();
+
+        private final List<Held> held = new ArrayList<>();
+        private SnapshotContents base = SnapshotContents.of(new Store());
+        private Store heap = new Store();
+        private StorageEngine engine = directory.create();
+        private Store disk;
+
+        Scenario(int seed) {
+            random = new Random(seed);
+            requests = new RandomRequests(random, "-".repeat(Records.INLINE_VALUE_BYTES_MAX - 2));
+            cacheBytes = CACHE_BYTES[seed % CACHE_BYTES.length];
+            directory.activate(engine);
+            disk = Store.open(engine, cacheBytes);
+        }
+
+        void run() {
+            for (int step = 0; step < 150; step++) {
+                command();
+                maintain();
+                compareState();
+                compareReads(false);
+                hold();
+            }
+            closeHeld();
+            commit();
+            collectAllGarbage(heap);
+            collectAllGarbage(disk);
+            for (int i = 0; i < 10; i++) {
+                compareReads(true);
+            }
+            same(SnapshotContents.of(disk), SnapshotContents.of(heap), "last snapshot");
+            closeHeld();
+            checkNothingLeaks();
+        }
+
+        private void command() {
+            Command command =
+                    switch (random.nextInt(8)) {
+                        case 0 -> requests.unchecked();
+                        case 1 -> new Txn(List.of(), manyWrites(), List.of());
+                        default -> requests.command();
+                    };
+            long quota = random.nextInt(12) > 0 ? QUOTA : 4_000 + random.nextInt(20_000);
+            compareResults(command, true, (store, budget) -> store.apply(command, quota, budget));
+            log.add(store -> store.apply(command, quota));
+            requests.around(heap.revision());
+        }
+
+        /** Operations that often write a key twice, and read it in between. */
+        private List<Operation> manyWrites() {
+            List<Operation> operations = new ArrayList<>();
+            for (int left = random.nextInt(10); left > 0; left--) {
+                Put put = requests.put();
+                operations.add(
+                        switch (random.nextInt(5)) {
+                            case 0 -> requests.delete();
+                            case 1 -> requests.range().at(0);
+                            default -> Put.of(put.key(), put.value());
+                        });
+            }
+            return operations;
+        }
+
+        private void maintain() {
+            if (random.nextInt(3) == 0) {
+                commit();
+            }
+            heap.collectGarbage(random.nextInt(4));
+            disk.collectGarbage(random.nextInt(8));
+            switch (random.nextInt(60)) {
+                case 0, 1, 2, 3 -> {
+                    var _ = engine.flush();
+                }
+                case 4, 5, 6 -> crash();
+                case 7 -> restore();
+                case 8 -> {
+                    heap.sortPastEventsByKey();
+                    disk.sortPastEventsByKey();
+                    log.add(Store::sortPastEventsByKey);
+                }
+                case 9, 10, 11, 12 ->
+                        same(SnapshotContents.of(disk), SnapshotContents.of(heap), "snapshot");
+                case 13, 14, 15, 16, 17, 18 -> compareEvents();
+                default -> {}
+            }
+        }
+
+        private void commit() {
+            WriteBatch applied = new WriteBatch();
+            applied.put(
+                    Table.METADATA, APPLIED_KEY, ByteBuffer.allocate(4).putInt(log.size()).array());
+            disk.commit(applied);
+        }
+
+        /** Crashes, perhaps again during the undo, and takes the twin back to the same commit. */
+        private void crash() {
+            closeHeld();
+            do {
+                int unflushed = directory.unflushedBatches();
+                directory.crash(random.nextBoolean() ? unflushed : random.nextInt(unflushed + 1));
+                engine = requireNonNull(directory.open());
+                SnapshotContents readOnly = SnapshotContents.of(Store.openReadOnly(engine, 0));
+                same(directory.unflushedBatches(), 0, "writes of a read-only store");
+                disk = Store.open(engine, random.nextBoolean() ? 0 : cacheBytes);
+                same(readOnly, SnapshotContents.of(disk), "read-only snapshot");
+            } while (random.nextInt(3) == 0);
+            byte[] applied = engine.get(Table.METADATA, APPLIED_KEY);
+            log.subList(applied == null ? 0 : ByteBuffer.wrap(applied).getInt(), log.size())
+                    .clear();
+            heap = base.restoreOnHeap();
+            log.forEach(step -> step.accept(heap));
+            same(SnapshotContents.of(disk), SnapshotContents.of(heap), "snapshot after a crash");
+        }
+
+        /** Restores each store from a snapshot of the other. */
+        private void restore() {
+            closeHeld();
+            SnapshotContents ofHeap = SnapshotContents.of(heap);
+            base = SnapshotContents.of(disk);
+            log.clear();
+            heap = base.restoreOnHeap();
+            engine = directory.create();
+            disk =
+                    ofHeap.restore(all ->
+                            Assembly.onEngine(
+                                    engine,
+                                    cacheBytes,
+                                    all.revision(),
+                                    all.compactRevision(),
+                                    all.full()));
+            directory.activate(engine);
+            same(SnapshotContents.of(disk), base, "snapshot after a restore");
+        }
+
+        private void compareState() {
+            same(disk.revision(), heap.revision(), "revision");
+            same(disk.compactRevision(), heap.compactRevision(), "compact revision");
+            same(disk.bytes(), heap.bytes(), "bytes");
+            same(disk.keys(), heap.keys(), "keys");
+            same(disk.isFull(), heap.isFull(), "alarm");
+            same(disk.leases(), heap.leases(), "leases");
+            same(disk.leaseGrants(), heap.leaseGrants(), "grants");
+            for (Lease lease : heap.leases()) {
+                long id = lease.id();
+                Key from = requests.put().key();
+                same(disk.leasedKeys(id), heap.leasedKeys(id), lease);
+                same(disk.nextLeasedKey(id, from), heap.nextLeasedKey(id, from), lease);
+            }
+            same(disk.failure(), null, "failure");
+        }
+
+        /** A reader's count of scanned keys includes garbage, so it is equal only without any. */
+        private void compareReads(boolean withoutGarbage) {
+            Range range = requests.range();
+            Txn txn = requests.readOnlyTxn();
+            directory.missCache(random.nextBoolean());
+            compareResults(
+                    range,
+                    withoutGarbage,
+                    (store, budget) -> {
+                        Result cached = store.tryRange(range, budget);
+                        return cached == null ? store.range(range, budget) : cached;
+                    });
+            compareResults(
+                    txn,
+                    withoutGarbage,
+                    (store, budget) -> {
+                        Result cached = store.tryTxn(txn, budget);
+                        return cached == null ? store.txn(txn, budget) : cached;
+                    });
+        }
+
+        private void compareResults(
+                Object request, boolean limitScans, BiFunction<Store, ResultBudget, Result> run) {
+            long bytesMax = limit(2_000);
+            long keysMax = limit(8);
+            long scannedMax = limitScans ? limit(10) : Long.MAX_VALUE;
+            ResultBudget ofHeap = new ResultBudget(bytesMax, keysMax, scannedMax);
+            ResultBudget ofDisk = new ResultBudget(bytesMax, keysMax, scannedMax);
+            if (random.nextBoolean()) {
+                ofDisk.streamAbove(random.nextInt(1_000));
+            }
+            Result expected = run.apply(heap, ofHeap);
+            Result actual = run.apply(disk, ofDisk);
+            same(ofDisk.isExceeded(), ofHeap.isExceeded(), request);
+            same(ofDisk.keys(), ofHeap.keys(), request);
+            same(ResultBudget.bytesOf(actual), ResultBudget.bytesOf(expected), request);
+            Held result =
+                    new Held(
+                            () -> same(actual, expected, request),
+                            () -> StoredPairs.release(actual));
+            result.compare.run();
+            if (random.nextInt(20) == 0) {
+                held.add(result);
+            } else {
+                result.close.run();
+            }
+        }
+
+        private long limit(int below) {
+            return random.nextInt(6) == 0 ? random.nextInt(below) : Long.MAX_VALUE;
+        }
+
+        private void compareEvents() {
+            long from =
+                    Math.max(
+                            1,
+                            Math.max(heap.compactRevision(), heap.revision() - random.nextInt(20)));
+            same(events(disk, from), events(heap, from), "events from " + from);
+        }
+
+        private static List<Event> events(Store store, long from) {
+            List<Event> events = new ArrayList<>();
+            EventCursor cursor = store.changes(from);
+            for (Version change = cursor.peekVersion();
+                    change != null;
+                    change = cursor.peekVersion()) {
+                KeyValue prev = change.modRevision() > from ? store.previousVersion(change) : null;
+                events.add(new Event(store.load(change), prev));
+                cursor.advance();
+            }
+            return events;
+        }
+
+        private void hold() {
+            if (random.nextInt(15) == 0) {
+                Pin ofDisk = disk.pin();
+                Pin ofHeap = heap.pin();
+                Runnable compare =
+                        () -> {
+                            Range range = requests.range();
+                            same(ofDisk.range(range), ofHeap.range(range), range);
+                            same(
+                                    ofDisk.page(range.span(), 3, 600, range.keysOnly()),
+                                    ofHeap.page(range.span(), 3, 600, range.keysOnly()),
+                                    range);
+                        };
+                held.add(new Held(compare, () -> List.of(ofDisk, ofHeap).forEach(Pin::close)));
+            }
+            if (random.nextInt(30) == 0) {
+                Image image = disk.snapshot();
+                SnapshotContents expected = SnapshotContents.of(heap);
+                held.add(
+                        new Held(
+                                () -> same(SnapshotContents.of(image), expected, "old snapshot"),
+                                image::close));
+            }
+            if (!held.isEmpty() && random.nextInt(3) == 0) {
+                Held old = held.remove(random.nextInt(held.size()));
+                old.compare.run();
+                old.close.run();
+            }
+        }
+
+        private void closeHeld() {
+            held.forEach(each -> each.compare.run());
+            held.forEach(each -> each.close.run());
+            held.clear();
+        }
+
+        /** Once all but one version is deleted and compacted, only its records remain. */
+        private void checkNothingLeaks() {
+            disk.apply(new Disarm(), QUOTA);
+            disk.apply(DeleteRange.of(Span.ALL), QUOTA);
+            disk.apply(StoreFixtures.put("last", "v"), QUOTA);
+            disk.apply(new Compact(disk.revision()), QUOTA);
+            commit();
+            collectAllGarbage(disk);
+            same(count(Table.KEYS), 1, "the head");
+            same(count(Table.CHANGES), 2, "the change and its summary");
+            same(count(Table.VALUES), 0, "values");
+            same(count(Table.METADATA), 3 + disk.leases().size(), "metadata");
+            List<String> unused = new ArrayList<>();
+            disk.retire(() -> unused.add("no pin is left"));
+            assertThat(unused).hasSize(1);
+        }
+
+        private int count(Table table) {
+            List<byte[]> keys = new ArrayList<>();
+            engine.scan(table, new byte[0], null, (key, _) -> keys.add(key));
+            return keys.size();
+        }
+
+        private static void same(@Nullable Object actual, @Nullable Object expected, Object what) {
+            if (!Objects.equals(actual, expected)) {
+                assertThat(actual).as("%s", what).isEqualTo(expected);
+            }
+        }
+    }
+}
