@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.InvalidBackupException;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.storage.Finding;
@@ -43,12 +44,20 @@ public final class BackupReport {
 
     /** Loads a sound backup into {@code machine}, and returns the report that includes this. */
     BackupReport loadInto(StateMachine<?> machine) throws IOException {
-        if (!isSound()) {
+        if (info == null || !isSound()) {
             return this;
+        }
+        if (machine instanceof DurableStateMachine<?> durable && durable.open().index() > 0) {
+            throw new IllegalArgumentException(
+                    "machine holds a member's data, which the backup would replace; pass one with"
+                            + " empty storage");
         }
         try (InputStream in = Files.newInputStream(file)) {
             BackupReader reader = new BackupReader(in);
-            Loader loader = machine.restorer();
+            Loader loader =
+                    machine instanceof DurableStateMachine<?> durable
+                            ? durable.restorer(info.clusterVersion())
+                            : machine.restorer();
             for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
                 loader.take(piece);
             }

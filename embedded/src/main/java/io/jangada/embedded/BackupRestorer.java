@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.ClusterRecord;
 import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.embedded.internal.backup.BackupReader;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.StateMachine;
@@ -51,7 +52,10 @@ final class BackupRestorer {
         BackupReport report = BackupReport.of(file);
         BackupInfo backup = report.requireSound();
         checkMatchesSettings(backup);
-        report.loadInto(machine).requireSound();
+        if (!(machine
+                instanceof DurableStateMachine)) { // A trial would fill the machine's own files.
+            report.loadInto(machine).requireSound();
+        }
         try (DataDirectory locked = DataDirectory.lock(directory)) {
             requireEmpty(); // A member may have run here since the first check.
             try {

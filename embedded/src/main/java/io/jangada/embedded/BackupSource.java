@@ -21,6 +21,9 @@ import java.util.concurrent.ExecutionException;
 
 /** Takes backups of a running member, on the calling thread. */
 final class BackupSource {
+    private static final String NOT_CAUGHT_UP =
+            "; if no leader returns, stop it and copy its directory and the state machine's data";
+
     private final Node<?> node;
     private final RequestGate gate;
     private final Duration requestTimeout;
@@ -102,7 +105,9 @@ final class BackupSource {
         try {
             return switch (await(request, "")) {
                 case ImageOutcome.Taken taken -> taken;
-                case ImageOutcome.Refused(Reason why) -> throw failure(RaftException.of(why), "");
+                case ImageOutcome.Refused(Reason why) ->
+                        throw failure(
+                                RaftException.of(why), why == Reason.BEHIND ? NOT_CAUGHT_UP : "");
                 case ImageOutcome.None none ->
                         throw new IOException(
                                 "no backup was taken: the state machine does not support"

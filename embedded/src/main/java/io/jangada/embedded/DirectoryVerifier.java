@@ -2,10 +2,12 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.ClusterRecord;
 import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StorageReader;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.raft.Bytes;
@@ -34,7 +36,9 @@ final class DirectoryVerifier {
             } catch (IOException unusable) {
                 findings.add(refusal(unusable));
             }
-            Inspection storage = inspect(disk, record);
+            DurableStateMachine<?> durable =
+                    machine instanceof DurableStateMachine<?> own ? own : null;
+            Inspection storage = inspect(disk, record, durable);
             storage.findings().forEach(finding -> findings.add(reword(finding)));
             try {
                 IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
@@ -43,7 +47,11 @@ final class DirectoryVerifier {
             }
             StorageReader reader = new StorageReader(disk, storage);
             reader.checkBoots(finding -> findings.add(reword(finding)));
-            boolean loaded = machine != null && reader.loadNewestSnapshot(machine, findings::add);
+            // A snapshot would replace the data of a durable machine.
+            boolean loaded =
+                    machine != null
+                            && durable == null
+                            && reader.loadNewestSnapshot(machine, findings::add);
             return new DirectoryReport(directory, record, storage, loaded, findings);
         }
     }
@@ -72,10 +80,18 @@ final class DirectoryVerifier {
     }
 
     static Inspection inspect(Disk disk, @Nullable ClusterRecord record) throws IOException {
+        return inspect(disk, record, null);
+    }
+
+    private static Inspection inspect(
+            Disk disk, @Nullable ClusterRecord record, @Nullable DurableStateMachine<?> machine)
+            throws IOException {
+        Identity expected = record == null ? null : record.expectedIdentity();
+        boolean alone = record != null && record.isOnlyMember();
         try {
-            return record == null
-                    ? Inspection.of(disk, null, false)
-                    : Inspection.of(disk, record.expectedIdentity(), record.isOnlyMember());
+            return machine == null
+                    ? Inspection.of(disk, expected, alone)
+                    : Inspection.of(disk, expected, alone, machine::open);
         } catch (Disk.InUse running) {
             throw new IOException(running.getMessage() + "; stop the member first", running);
         } catch (OverlappingFileLockException reading) {

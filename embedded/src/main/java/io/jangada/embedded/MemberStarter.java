@@ -4,6 +4,7 @@ import io.jangada.embedded.internal.ClusterRecord;
 import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.node.Chance;
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Identity;
@@ -27,6 +28,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 
 /**
  * Opens a member's directory and transport, and starts the member on them. {@link #close} releases
@@ -47,8 +49,12 @@ final class MemberStarter implements Closeable {
         this.self = settings.config().self();
     }
 
-    /** Does everything that does not touch the state machine. */
-    void open() throws IOException {
+    /**
+     * Does everything that does not change the state machine.
+     *
+     * @param openMachine null unless the state machine is durable
+     */
+    void open(@Nullable Supplier<Position> openMachine) throws IOException {
         directory = DataDirectory.lock(settings.directory());
         ClusterRecord stored = DataDirectory.readRecord(settings.directory());
         if (stored != null) {
@@ -65,7 +71,10 @@ final class MemberStarter implements Closeable {
             checkCertificate(record);
             directory.writeRecord(record);
         }
-        storage = directory.recover(record);
+        storage = directory.recover(record, openMachine);
+        if (openMachine == null && storage.journal().recoveredFromCheckpoint()) {
+            throw refusal("belongs to a DurableStateMachine, but this state machine is none");
+        }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         checkSameBootstrap(record, storage);
         transport = newTransport(record, storage, listen, directory.openPeers());

@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 
@@ -27,6 +28,9 @@ public final class OfflineTools {
      * Like {@link #verify(Path)}, and also loads the newest snapshot into {@code machine}, if there
      * is one. The commands after the snapshot are not applied.
      *
+     * <p>Nothing is loaded into a {@link DurableStateMachine}. Pass the member's own: it is opened,
+     * and a finding says if it lacks entries that the log no longer has. Close it afterwards.
+     *
      * @param machine a state machine that no member uses
      */
     public static DirectoryReport verify(Path directory, StateMachine<?> machine)
@@ -46,7 +50,9 @@ public final class OfflineTools {
     /**
      * Like {@link #verifyBackup(Path)}, and also loads an intact backup into {@code machine}.
      *
-     * @param machine a state machine that no member uses
+     * @param machine a state machine that no member uses. A {@link DurableStateMachine} is opened,
+     *     and needs empty storage of its own; close it and delete that afterwards
+     * @throws IllegalArgumentException if a durable machine holds data
      */
     public static BackupReport verifyBackup(Path file, StateMachine<?> machine) throws IOException {
         Arguments.requireNonNull("machine", machine);
@@ -67,7 +73,8 @@ public final class OfflineTools {
      * Makes a stopped member the only member of a new cluster, after a majority is gone for good.
      * Every entry in its log counts as committed, and <b>commands that only other members had are
      * lost</b>. Choose the survivor with {@link #verify(Path)} and {@link DirectoryReport#BY_LOG}.
-     * Then start it with its usual settings, and add members with new ids and empty directories.
+     * Then start it with its usual settings, and add members with new ids and empty directories. A
+     * {@link DurableStateMachine} also keeps the entries that it has applied and the log lacks.
      *
      * <p>The cluster gets a new, random id, so it refuses the old members. The two ids confirm
      * which member is meant, and make the call succeed only once: afterwards it throws and changes

@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Node;
 import io.jangada.node.ReadMode;
@@ -123,7 +124,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * Returns a builder for a member.
      *
      * @param machine a state machine in its initial state; the member restores it from its
-     *     directory
+     *     directory. A {@link DurableStateMachine} keeps its state by itself, and must not be open
+     *     yet
      */
     public static <R> RaftNodeBuilder<R> builder(StateMachine<R> machine) {
         return new RaftNodeBuilder<>(machine);
@@ -430,7 +432,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * <b>which may lack acknowledged commands</b>. A member that has had no leader since its start
      * has applied only its newest snapshot; see {@link BackupInfo#unappliedEntries}.
      *
-     * @throws IOException also if this member has applied nothing
+     * @throws IOException also if this member has applied nothing, or has a {@link
+     *     DurableStateMachine} and has had no leader since its start
      */
     public BackupInfo backupLocal(Path file) throws IOException {
         return backups.writeTo(file, /* linearizable= */ false);

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.StateMachine;
 import io.jangada.node.VersionSupport;
@@ -329,6 +330,9 @@ public final class RaftNodeBuilder<R> {
      * Recovers the directory, starts listening and returns. It does not wait for a leader; see
      * {@link RaftNode#awaitReady}. If it throws, it has left no thread, port or lock behind.
      *
+     * <p>It opens a {@link DurableStateMachine}, and passes on what that throws. Close such a
+     * machine after the member, and also if this method throws.
+     *
      * @throws IllegalArgumentException if a setting is missing or contradicts another
      * @throws IllegalStateException if this builder has already started a member
      * @throws IOException if the directory, a TLS file or the port cannot be used, or if no seed
@@ -337,10 +341,16 @@ public final class RaftNodeBuilder<R> {
     public RaftNode<R> start() throws IOException {
         requireUnused();
         try (MemberStarter starter = new MemberStarter(settings())) {
-            starter.open();
+            starter.open(
+                    machine instanceof DurableStateMachine<R> durable ? () -> open(durable) : null);
             started = true; // From here on the state machine may have applied commands.
             return starter.start(machine);
         }
+    }
+
+    private DurableStateMachine.Position open(DurableStateMachine<R> durable) {
+        started = true; // A machine is opened only once.
+        return durable.open();
     }
 
     /**
@@ -350,7 +360,9 @@ public final class RaftNodeBuilder<R> {
      * the members of the old one. Client sessions are not restored, and count as expired.
      *
      * <p>Nothing is written unless the file is intact, comes from a cluster with this builder's
-     * name, and can be loaded into this builder's state machine, which must then be discarded.
+     * name, and can be loaded into this builder's state machine, which must then be discarded. A
+     * {@link DurableStateMachine} is not touched: it must hold no data at the first start, which
+     * loads it.
      *
      * @throws IllegalArgumentException if a setting is missing or contradicts another
      * @throws IllegalStateException if this builder has already been used

@@ -12,7 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The machine need not fsync each command, because the log has it. It must store the position
  * that {@link #commit} gives it atomically with the state, so that after a crash it holds the exact
- * state of some earlier {@code commit}. The apply thread calls all methods but {@link #open}.
+ * state of some earlier {@code commit}. It must never store the changes of a batch without that
+ * batch's position.
+ *
+ * <p>The apply thread calls all methods but {@link #open}; {@link Node#close} calls {@link #flush}
+ * and {@link #durableIndex} once that thread has ended. The application closes the machine after
+ * the member.
+ *
+ * <p>After a start, the member calls {@link #applied} and runs queries only once it has seen the
+ * stored position committed, which needs a leader. It then calls {@link #clusterVersionRaised} with
+ * the current version, so the machine need not store that. Snapshots of one index may differ
+ * between members, so they may consist of a storage engine's files; see {@link SeekableImage}.
  *
  * @param <R> the result of a command, which is delivered to its proposer
  */
@@ -31,14 +41,18 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
 
     /**
      * Opens the stored state and returns its position. Called once, before all other methods, on
-     * the thread that starts the member and after the member has locked its directory.
+     * the thread that starts the member and after the member has locked its directory. What it
+     * finds need not be durable yet; only {@link #durableIndex} promises that.
+     *
+     * @return {@link Position#NONE} if nothing is stored, also if the machine has discarded damaged
+     *     data. The member then rebuilds the state from its log or from the leader
      */
     Position open();
 
     /**
      * Stores {@code position} atomically with the changes since the previous call, without waiting
      * for the disk. Called after each batch of log entries and after {@link Loader#end}, just
-     * before {@link #applied}.
+     * before {@link #applied}. It may also be called without changes. The index never decreases.
      */
     void commit(Position position);
 
@@ -48,13 +62,18 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
      */
     void flush();
 
-    /** Returns an index up to which the state is certain to survive a power failure. */
+    /**
+     * Returns an index up to which the state is certain to survive a power failure. It is called
+     * often while a flush is pending, so it must be cheap. If a flush has failed, it should throw.
+     */
     long durableIndex();
 
     /**
      * Whether the state is on disk yet. While this is false, the member treats the machine like any
      * other {@link StateMachine}. It may change from false to true, but not back, for a machine
-     * that moves its state from memory to disk.
+     * that moves its state from memory to disk. {@link #commit} and {@link #saveResult} are called
+     * only while it is true, and until the first commit {@link #open} must return {@link
+     * Position#NONE}.
      */
     default boolean isDurable() {
         return true;
@@ -62,7 +81,9 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
 
     /**
      * Starts restoring a snapshot that was taken at the given {@linkplain ClusterVersion cluster
-     * version}. The member calls this in place of {@link #restorer()}.
+     * version}. The member calls this in place of {@link #restorer()}. Until the {@link #commit}
+     * after {@link Loader#end} is durable, a crash must leave either the old state or the new one,
+     * each with its own position.
      */
     default Loader restorer(int clusterVersion) {
         return restorer();
@@ -71,7 +92,8 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     /**
      * Stores the result of the {@linkplain #resultCodec session} command at {@code index}, as part
      * of the next {@link #commit}. The member needs it to rebuild its sessions after a restart,
-     * because it does not apply that command again.
+     * because it does not apply that command again. Without it, a retry of such a command gets
+     * {@link SessionOutcome.ResponseUnavailable} from this member.
      */
     default void saveResult(long index, Bytes result) {}
 

@@ -11,6 +11,9 @@ import io.jangada.raft.Check;
  * the same indexes, and a download can continue from another member. A member whose disk is nearly
  * full takes a snapshot earlier and keeps less log.
  *
+ * <p>For a {@link DurableStateMachine} the same settings apply to checkpoints, with {@code bytes}
+ * capped at 32 MiB and {@code entries} independent of the state's size.
+ *
  * @param bytes the payload bytes of log between two snapshots, counting 64 extra bytes for each
  *     entry. A member also takes a snapshot when its write-ahead log has grown by this many bytes
  *     on disk (at least 256 KiB), which happens much sooner when small entries are written one at a

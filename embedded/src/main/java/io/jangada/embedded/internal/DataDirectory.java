@@ -1,9 +1,11 @@
 package io.jangada.embedded.internal;
 
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /**
  * The locked data directory of an embedded member. The file {@code cluster} holds the {@link
@@ -142,13 +145,21 @@ public final class DataDirectory implements Closeable {
         return FileDisk.open(path.resolve(MEMBER));
     }
 
-    /** Recovers the storage. The caller closes its journal. */
-    public Opening.Recovered recover(ClusterRecord record) throws IOException {
-        return switch (Recovery.open(
-                openMemberDisk(),
-                record.expectedIdentity(),
-                record.isOnlyMember(),
-                Limits.DEFAULT)) {
+    /**
+     * Recovers the storage. The caller closes its journal.
+     *
+     * @param openMachine null unless the state machine is durable
+     */
+    public Opening.Recovered recover(ClusterRecord record, @Nullable Supplier<Position> openMachine)
+            throws IOException {
+        Disk disk = openMemberDisk();
+        Identity expected = record.expectedIdentity();
+        boolean alone = record.isOnlyMember();
+        Opening opening =
+                openMachine == null
+                        ? Recovery.open(disk, expected, alone, Limits.DEFAULT)
+                        : Recovery.open(disk, expected, alone, Limits.DEFAULT, openMachine);
+        return switch (opening) {
             case Opening.Refused(String reason) ->
                     throw new IOException("directory " + path + ": " + reword(reason));
             case Opening.Recovered storage -> storage;

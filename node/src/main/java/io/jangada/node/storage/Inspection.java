@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /**
  * A read-only report on the directory of a stopped member. It is made by the same checks as {@link
@@ -83,6 +84,30 @@ public record Inspection(
      */
     public static Inspection of(Disk disk, @Nullable Identity expected, boolean alone)
             throws IOException {
+        return inspect(disk, expected, alone, null);
+    }
+
+    /**
+     * Like {@link #of(Disk, Identity, boolean)}, and also checks the position of the member's
+     * {@code DurableStateMachine} as a start would. Without it, every checkpoint counts as usable.
+     *
+     * @param openMachine called at most once, when the directory is locked
+     */
+    public static Inspection of(
+            Disk disk,
+            @Nullable Identity expected,
+            boolean alone,
+            Supplier<? extends MachinePosition> openMachine)
+            throws IOException {
+        return inspect(disk, expected, alone, openMachine);
+    }
+
+    private static Inspection inspect(
+            Disk disk,
+            @Nullable Identity expected,
+            boolean alone,
+            @Nullable Supplier<? extends MachinePosition> openMachine)
+            throws IOException {
         disk.lock("an inspection");
         List<String> files = disk.list();
         FindingCollector findings = new FindingCollector();
@@ -103,9 +128,13 @@ public record Inspection(
                 tryStep(findings, reader::readVote);
             }
         }
+        if (identityRead && openMachine != null) {
+            reader.setMachinePosition(openMachine.get());
+        }
         boolean logComplete = false;
         boolean snapshotsRead = identityRead && tryStep(findings, reader::readSnapshots);
         if (snapshotsRead) {
+            tryStep(findings, () -> reader.requireOwnMachine(alone));
             verifyOlderSnapshots(disk, reader, findings);
             logComplete = tryStep(findings, () -> reader.readJournal(alone, false));
             if (logComplete) {

@@ -123,7 +123,8 @@ final class RecoveryReader {
     void requireOwnMachine(boolean alone) throws RecoveryException {
         boolean neverApplied =
                 identity().content().identity().bootEpoch() == 0
-                        || (vote().hardState().currentTerm() == 0
+                        || (voteBlock != null
+                                && vote().hardState().currentTerm() == 0
                                 && (alone || snapshotInventory().newestManifest != null));
         if (machine != null && machine.index() > 0 && neverApplied) {
             throw new RecoveryException(

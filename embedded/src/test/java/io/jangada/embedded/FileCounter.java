@@ -1,0 +1,89 @@
+package io.jangada.embedded;
+
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.storage.DurableText;
+import io.jangada.raft.Bytes;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Adds up decimal commands, and stores the sum with its position in a file at each flush. */
+final class FileCounter implements DurableStateMachine<Long> {
+    private final Path file;
+    private long sum;
+    private Position committed = Position.NONE;
+    private long committedSum;
+    private long durableIndex;
+
+    /** The commands that this instance has applied. */
+    private volatile int commands;
+
+    FileCounter(Path file) {
+        this.file = file;
+    }
+
+    long sum() {
+        return sum;
+    }
+
+    @Override
+    public Position open() {
+        try {
+            if (Files.exists(file)) {
+                String[] fields = Files.readString(file).split(" ", -1);
+                committed = new Position(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
+                sum = Long.parseLong(fields[2]);
+                committedSum = sum;
+            }
+            return committed;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public Long apply(long index, Bytes command) {
+        commands = commands() + 1;
+        return sum += Long.parseLong(command.text());
+    }
+
+    int commands() {
+        return commands;
+    }
+
+    @Override
+    public void commit(Position position) {
+        committed = position;
+        committedSum = sum;
+    }
+
+    @Override
+    public void flush() {
+        try {
+            DurableText.write(
+                    file, committed.index() + " " + committed.term() + " " + committedSum);
+            durableIndex = committed.index();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Override
+    public long durableIndex() {
+        return durableIndex;
+    }
+
+    @Override
+    public Image snapshot() {
+        return Image.of(Bytes.utf8(Long.toString(sum)));
+    }
+
+    @Override
+    public Loader restorer() {
+        return Loader.whole(bytes -> sum = Long.parseLong(bytes.text()));
+    }
+}
