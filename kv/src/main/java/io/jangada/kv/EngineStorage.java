@@ -300,6 +300,11 @@ final class EngineStorage implements VersionStorage {
         }
     }
 
+    /** Whether versions that a compaction at {@code compacted} discards may still be stored. */
+    boolean hasGarbage(long compacted) {
+        return collector.hasGarbage(compacted);
+    }
+
     /** Ignores {@code compacted}, as a compaction that is not committed may yet be undone. */
     @Override
     public boolean collectGarbage(long compacted, int steps) {

@@ -26,6 +26,8 @@ public final class Image implements AutoCloseable {
     private final long revision;
     private final boolean full;
     private final LeaseTable.Snapshot leases;
+    private final boolean hasGarbage;
+    private final boolean readsValues;
     private final Iterator<? extends KeyVersions> histories;
 
     /** The remaining versions of the current key. */
@@ -34,9 +36,16 @@ public final class Image implements AutoCloseable {
     /** Created by the first call of {@link #nextRevision} or {@link #nextEventOrder}. */
     private @Nullable ChangeCursor changes;
 
+    /** Both are created by the first call of {@link #nextByRevision}. */
+    private @Nullable VersionsBeforeCompaction older;
+
+    private @Nullable EventCursor events;
+
     /**
      * The pin is on the compact revision, so no version in the snapshot is removed until it is
      * closed.
+     *
+     * @param hasGarbage whether the storage may still hold versions that the compaction discards
      */
     Image(
             Pin compacted,
@@ -44,7 +53,11 @@ public final class Image implements AutoCloseable {
             long keyOrderUntil,
             long revision,
             boolean full,
-            LeaseTable.Snapshot leases) {
+            LeaseTable.Snapshot leases,
+            boolean hasGarbage,
+            boolean readsValues) {
+        this.hasGarbage = hasGarbage;
+        this.readsValues = readsValues;
         this.pin = compacted;
         this.reader = reader;
         this.keyOrderUntil = keyOrderUntil;
@@ -58,7 +71,16 @@ public final class Image implements AutoCloseable {
      * Returns a new iterator over the same snapshot, from its start. Closing either closes both.
      */
     public Image reopen() {
-        return new Image(pin, reader, keyOrderUntil, revision, full, leases);
+        return new Image(
+                pin, reader, keyOrderUntil, revision, full, leases, hasGarbage, readsValues);
+    }
+
+    /**
+     * Like {@link #reopen}, for measuring an encoding of the snapshot without reading the values
+     * from disk. Each value has its right size, but its contents are unspecified.
+     */
+    public Image reopenForMeasuring() {
+        return new Image(pin, reader, keyOrderUntil, revision, full, leases, hasGarbage, false);
     }
 
     /**
@@ -110,7 +132,35 @@ public final class Image implements AutoCloseable {
             }
             versions = histories.next().retainedVersions(pin.revision(), revision).iterator();
         }
-        return reader.load(versions.next());
+        return load(versions.next());
+    }
+
+    private KeyValue load(Version version) {
+        return !readsValues && version instanceof StoredVersion stored
+                ? Version.withValue(stored, Value.wrap(new byte[stored.valueSize()]))
+                : reader.load(version);
+    }
+
+    /**
+     * Returns what {@link #next} does, but ordered by revision; null after the last. From the
+     * compact revision on, the versions of a revision come in the order of their watch events, and
+     * before it in key order. This walk is independent of the others.
+     */
+    public @Nullable KeyValue nextByRevision() {
+        if (older == null || events == null) {
+            older = new VersionsBeforeCompaction(reader, pin.revision(), hasGarbage);
+            events = new EventCursor(reader, pin.revision(), () -> keyOrderUntil);
+        }
+        Version version = older.next();
+        while (version == null) {
+            Version event = events.peekVersion();
+            if (event == null || event.modRevision() > revision) {
+                return null;
+            }
+            events.advance();
+            version = isRetained(event) ? event : null;
+        }
+        return load(version);
     }
 
     /**

@@ -520,7 +520,9 @@ public final class Store {
                 keyOrderUntil,
                 published,
                 quotaAlarm.isFull(),
-                leases.snapshot());
+                leases.snapshot(),
+                !(storage instanceof EngineStorage onEngine) || onEngine.hasGarbage(compacted),
+                true);
     }
 
     /**

@@ -1,8 +1,16 @@
 package io.jangada.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Everything that a snapshot yields, as a value. */
 record SnapshotContents(
@@ -33,6 +41,8 @@ record SnapshotContents(
         for (var order = again.nextEventOrder(); order != null; order = again.nextEventOrder()) {
             orders.add(order);
         }
+        List<KeyValue> versions = StoreSnapshotTest.remainingVersions(image);
+        checkOtherWalks(snapshot, versions, revisions);
         return new SnapshotContents(
                 image.revision(),
                 image.compactRevision(),
@@ -40,9 +50,32 @@ record SnapshotContents(
                 image.leaseKeeper(),
                 image.leaseGrants(),
                 image.leases(),
-                StoreSnapshotTest.remainingVersions(image),
+                versions,
                 revisions,
                 orders);
+    }
+
+    /** The walk by revision and the walks for measuring follow from the others. */
+    private static void checkOtherWalks(
+            Image snapshot, List<KeyValue> versions, List<List<KeyValue>> revisions) {
+        List<KeyValue> byRevision = new ArrayList<>(versions);
+        byRevision.removeIf(version -> version.modRevision() >= snapshot.compactRevision());
+        byRevision.sort(Comparator.comparingLong(KeyValue::modRevision));
+        revisions.forEach(byRevision::addAll);
+        assertThat(all(snapshot.reopen()::nextByRevision)).isEqualTo(byRevision);
+        Image measured = snapshot.reopenForMeasuring();
+        assertThat(sizes(all(measured::nextByRevision))).isEqualTo(sizes(byRevision));
+        assertThat(sizes(all(measured::next))).isEqualTo(sizes(versions));
+    }
+
+    private static List<KeyValue> all(Supplier<@Nullable KeyValue> walk) {
+        return Stream.generate(walk).takeWhile(Objects::nonNull).toList();
+    }
+
+    private static List<?> sizes(List<KeyValue> versions) {
+        return versions.stream()
+                .map(kv -> List.of(Version.withValue(kv, Value.EMPTY), kv.value().size()))
+                .toList();
     }
 
     Store restore(Function<SnapshotContents, Assembly> start) {
