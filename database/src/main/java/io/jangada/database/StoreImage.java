@@ -55,6 +55,14 @@ public final class StoreImage implements Image {
     }
 
     /**
+     * Like {@link #reopen}, for learning the size and the {@link #keys} without reading the values
+     * from disk. The contents of the pieces are unspecified.
+     */
+    public StoreImage reopenForMeasuring() {
+        return new StoreImage(store.reopenForMeasuring(), auth, withEventOrders);
+    }
+
+    /**
      * @deprecated Use {@link #reopen}.
      */
     @Deprecated
@@ -95,10 +103,19 @@ public final class StoreImage implements Image {
      * members that have the same compact revision.
      */
     public int hash(long until) {
+        return hash(until, () -> {});
+    }
+
+    /**
+     * Like {@link #hash(long)}, and runs {@code onVersion} for each version. That may throw, to
+     * give up on a large store.
+     */
+    public int hash(long until, Runnable onVersion) {
         CRC32C sum = new CRC32C();
         ByteBuffer numbers = ByteBuffer.allocate(HASHED_NUMBER_BYTES);
         io.jangada.kv.Image versions = store.reopen();
         for (KeyValue kv = versions.next(); kv != null; kv = versions.next()) {
+            onVersion.run();
             if (kv.modRevision() <= until) {
                 numbers.clear()
                         .putLong(kv.createRevision())
@@ -116,7 +133,7 @@ public final class StoreImage implements Image {
     }
 
     /**
-     * @deprecated Use {@link #hash}.
+     * @deprecated Use {@link #hash(long)}.
      */
     @Deprecated
     public int sum(long until) {

@@ -11,13 +11,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Queue;
+import java.util.function.Function;
 
 /**
  * Produces a bbolt file from sorted entries, front to back and on demand. It holds one unfinished
  * page for each level of a tree, and never copies a value.
  *
  * <p>The file starts with the meta pages, which name its size and its last page. The constructor
- * therefore reads all entries once to lay out the file, and each iterator reads them again.
+ * therefore walks all entries once to lay out the file, and each iterator reads them again.
  */
 public final class BboltWriter implements Iterable<ByteBuffer> {
     private static final long FREELIST_PAGE_ID = BboltFormat.META_PAGES;
@@ -38,8 +39,13 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
      * A top-level bucket.
      *
      * @param entries in ascending {@link #KEY_ORDER}, and the same in every iteration
+     * @param layout the same keys, with any values of the same sizes
      */
-    public record Bucket(ByteBuffer name, Iterable<Entry> entries) {}
+    public record Bucket(ByteBuffer name, Iterable<Entry> entries, Iterable<Entry> layout) {
+        public Bucket(ByteBuffer name, Iterable<Entry> entries) {
+            this(name, entries, entries);
+        }
+    }
 
     /** bbolt's order of keys: lexicographic, by unsigned bytes. */
     public static final Comparator<ByteBuffer> KEY_ORDER =
@@ -61,11 +67,17 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
      * @throws IllegalArgumentException if a key is empty, repeated or out of order
      */
     public BboltWriter(List<Bucket> buckets) {
+        this(buckets, () -> {});
+    }
+
+    /** Also runs {@code onEntry} for each entry of the layout. That may throw, to give up. */
+    public BboltWriter(List<Bucket> buckets, Runnable onEntry) {
         this.buckets =
                 buckets.stream().sorted(Comparator.comparing(Bucket::name, KEY_ORDER)).toList();
-        FileIterator dryRun = new FileIterator();
+        FileIterator dryRun = new FileIterator(Bucket::layout);
         while (dryRun.advance()) {
             dryRun.ready.clear();
+            onEntry.run();
         }
         this.rootPageId = dryRun.rootId;
         this.pageCount = dryRun.pages.nextPageId();
@@ -79,7 +91,7 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
     /** Returns the file as consecutive buffers, which the caller may consume but not modify. */
     @Override
     public Iterator<ByteBuffer> iterator() {
-        FileIterator file = new FileIterator();
+        FileIterator file = new FileIterator(Bucket::entries);
         for (int id = 0; id < BboltFormat.META_PAGES; id++) {
             file.ready.add(metaPage(id));
         }
@@ -110,6 +122,7 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
 
     /** Builds the tree of each bucket in turn, and then the root tree that lists them. */
     private final class FileIterator implements Iterator<ByteBuffer> {
+        private final Function<Bucket, Iterable<Entry>> source;
         private final Queue<ByteBuffer> ready = new ArrayDeque<>();
         private final PageEncoder pages = new PageEncoder(FREELIST_PAGE_ID + 1, ready::add);
         private final TreeBuilder root = new TreeBuilder(pages, BboltFormat.BUCKET_ELEMENT);
@@ -118,14 +131,19 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
         /** The tree of the first unwritten bucket, and its remaining entries. */
         private TreeBuilder tree = new TreeBuilder(pages, 0);
 
-        private Iterator<Entry> entries = nextEntries();
+        private Iterator<Entry> entries;
 
         /** The ID of the root tree's root page; 0 until that is written. */
         private long rootId;
 
+        FileIterator(Function<Bucket, Iterable<Entry>> source) {
+            this.source = source;
+            this.entries = nextEntries();
+        }
+
         private Iterator<Entry> nextEntries() {
             Bucket next = unwritten.peek();
-            return next == null ? Collections.emptyIterator() : next.entries().iterator();
+            return next == null ? Collections.emptyIterator() : source.apply(next).iterator();
         }
 
         /** Adds one entry or finishes one tree. Returns false once the file is complete. */

@@ -52,8 +52,10 @@ public final class EtcdSnapshotWriter {
      * must stay open while the result is read.
      *
      * @param noSpaceMemberId the member under whose ID the NOSPACE alarm is raised; 0 for no alarm
+     * @param onRecord runs for each record of the layout, and may throw to give up
      */
-    public static BboltWriter database(Image store, AuthStore.State auth, long noSpaceMemberId) {
+    public static BboltWriter database(
+            Image store, AuthStore.State auth, long noSpaceMemberId, Runnable onRecord) {
         return new BboltWriter(
                 List.of(
                         bucket(EtcdSchema.ALARM_BUCKET, alarms(noSpaceMemberId)),
@@ -61,11 +63,15 @@ public final class EtcdSnapshotWriter {
                         bucket(EtcdSchema.ROLES_BUCKET, roles(auth)),
                         bucket(EtcdSchema.USERS_BUCKET, users(auth)),
                         bucket(EtcdSchema.CLUSTER_BUCKET, List.of()),
-                        bucket(EtcdSchema.KEY_BUCKET, new KeyBucketEntries(store)),
+                        new Bucket(
+                                US_ASCII.encode(EtcdSchema.KEY_BUCKET),
+                                new KeyBucketEntries(store),
+                                new KeyBucketEntries(store.reopenForMeasuring())),
                         bucket(EtcdSchema.LEASE_BUCKET, leases(store)),
                         bucket(EtcdSchema.MEMBERS_BUCKET, List.of()),
                         bucket(EtcdSchema.REMOVED_MEMBERS_BUCKET, List.of()),
-                        bucket(EtcdSchema.META_BUCKET, compaction(store.compactRevision()))));
+                        bucket(EtcdSchema.META_BUCKET, compaction(store.compactRevision()))),
+                onRecord);
     }
 
     private static Bucket bucket(String name, Iterable<Entry> entries) {

@@ -8,36 +8,27 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.server.bbolt.BboltWriter.Entry;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 
 /**
  * The entries of etcd's {@code key} bucket: a snapshot's versions by revision, and within a
- * revision in the order of their events.
- *
- * <p>The store has that order from its compact revision on. The older versions, at most one for
- * each key, are sorted here at the cost of one reference each. No watch can start at their
- * revisions, so key order serves within them.
+ * revision in the order of their events. No watch can start before the compact revision, so key
+ * order serves there.
  */
 final class KeyBucketEntries implements Iterable<Entry> {
     private final Image snapshot;
-    private final List<KeyValue> beforeCompaction = new ArrayList<>();
 
     KeyBucketEntries(Image snapshot) {
         this.snapshot = snapshot;
-        Image byKey = snapshot.reopen();
-        for (KeyValue version = byKey.next(); version != null; version = byKey.next()) {
-            if (version.modRevision() < snapshot.compactRevision()) {
-                beforeCompaction.add(version);
-            }
-        }
-        beforeCompaction.sort(Comparator.comparingLong(KeyValue::modRevision));
     }
 
     @Override
@@ -46,8 +37,8 @@ final class KeyBucketEntries implements Iterable<Entry> {
     }
 
     private final class EntryIterator implements Iterator<Entry> {
-        private final Image revisions = snapshot.reopen();
-        private Iterator<KeyValue> versions = beforeCompaction.iterator();
+        private final Image versions = snapshot.reopen();
+        private @Nullable KeyValue pending;
 
         /** The revision of the last entry, and its position there. An empty store is at 1. */
         private long revision = 1;
@@ -56,11 +47,13 @@ final class KeyBucketEntries implements Iterable<Entry> {
 
         @Override
         public boolean hasNext() {
-            if (!versions.hasNext() && revision < snapshot.revision()) {
-                List<KeyValue> next = revisions.nextRevision();
-                versions = (next.isEmpty() ? List.of(revisionMarker()) : next).iterator();
+            if (pending == null) {
+                pending = versions.nextByRevision();
             }
-            return versions.hasNext();
+            if (pending == null && revision < snapshot.revision()) {
+                pending = revisionMarker();
+            }
+            return pending != null;
         }
 
         @Override
@@ -68,7 +61,8 @@ final class KeyBucketEntries implements Iterable<Entry> {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            KeyValue version = versions.next();
+            KeyValue version = Objects.requireNonNull(pending);
+            pending = null;
             position = version.modRevision() == revision ? position + 1 : 0;
             revision = version.modRevision();
             RevisionKey key = new RevisionKey(revision, position, version.isTombstone());

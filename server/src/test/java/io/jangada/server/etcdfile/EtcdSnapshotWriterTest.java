@@ -78,7 +78,8 @@ final class EtcdSnapshotWriterTest {
 
     private Path write() throws IOException {
         try (StoreImage snapshot = database.snapshot()) {
-            return write(EtcdSnapshotWriter.database(snapshot.contents(), snapshot.auth(), 0));
+            return write(
+                    EtcdSnapshotWriter.database(snapshot.contents(), snapshot.auth(), 0, () -> {}));
         }
     }
 
@@ -129,7 +130,8 @@ final class EtcdSnapshotWriterTest {
             byte[] expected = joined(database.snapshot());
             try (StoreImage snapshot = database.snapshot()) {
                 BboltWriter bbolt =
-                        EtcdSnapshotWriter.database(snapshot.contents(), snapshot.auth(), 0);
+                        EtcdSnapshotWriter.database(
+                                snapshot.contents(), snapshot.auth(), 0, () -> {});
                 applyRandomCommands(random);
                 long sortMemoryBytes = seed % 2 == 0 ? 1 << 20 : 600;
                 try (EtcdSnapshotFile file =
@@ -229,7 +231,10 @@ final class EtcdSnapshotWriterTest {
     void alarmComesBack() throws IOException {
         assertThat(read(write()).state().full()).isFalse();
         try (StoreImage snapshot = database.snapshot()) {
-            Path file = write(EtcdSnapshotWriter.database(snapshot.contents(), snapshot.auth(), 9));
+            Path file =
+                    write(
+                            EtcdSnapshotWriter.database(
+                                    snapshot.contents(), snapshot.auth(), 9, () -> {}));
             assertThat(read(file).state().full()).isTrue();
         }
     }

@@ -43,12 +43,14 @@ record BackupEncoder(
     }
 
     /**
-     * Reads the snapshot once to measure the file, because both formats begin with its size.
+     * Walks the snapshot once to measure the file, because both formats begin with its size.
      *
      * @param index the last log entry that the snapshot covers
+     * @param onProgress runs often meanwhile, and may throw to give up
      * @throws io.grpc.StatusRuntimeException if the chosen format cannot hold the store
      */
-    EncodedBackup encode(BackupFormat choice, long index, StoreImage snapshot) {
+    EncodedBackup encode(
+            BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
         // Read after the snapshot was taken, so it is no lower than the snapshot's format needs.
         int version = clusterVersion.getAsInt();
         BackupFormat format = choice.at(version);
@@ -60,22 +62,26 @@ record BackupEncoder(
         }
         return new EncodedBackup(
                 format,
-                format == BackupFormat.ETCD ? etcd(snapshot) : jangada(index, snapshot, version));
+                format == BackupFormat.ETCD
+                        ? etcd(snapshot, onProgress)
+                        : jangada(index, snapshot, version, onProgress));
     }
 
-    private Supplier<BackupStream> etcd(StoreImage snapshot) {
+    private Supplier<BackupStream> etcd(StoreImage snapshot, Runnable onProgress) {
         boolean alarm = snapshot.contents().isFull() && reportsNoSpace.getAsBoolean();
         BboltWriter database =
                 EtcdSnapshotWriter.database(
-                        snapshot.contents(), snapshot.auth(), alarm ? memberId : 0);
+                        snapshot.contents(), snapshot.auth(), alarm ? memberId : 0, onProgress);
         return () -> new HashingStream(database.iterator(), database.bytes());
     }
 
-    private Supplier<BackupStream> jangada(long index, StoreImage snapshot, int version) {
-        StoreImage measured = snapshot.reopen();
+    private Supplier<BackupStream> jangada(
+            long index, StoreImage snapshot, int version, Runnable onProgress) {
+        StoreImage measured = snapshot.reopenForMeasuring();
         long bytes = 0;
         for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
             bytes += piece.size();
+            onProgress.run();
         }
         BackupHeader header =
                 new BackupHeader(

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Limits the memory of the store together with an open snapshot of it. The snapshot keeps what
- * later compactions discard, which the quota no longer counts.
+ * Limits the memory of a store on the heap together with an open snapshot of it. The snapshot keeps
+ * what later compactions discard, which the quota no longer counts.
  *
  * @param store supplies the current store, which is replaced when the member restores a snapshot
  * @param bytesMax in the units of the quota
@@ -19,18 +19,13 @@ record BackupMemoryLimit(Supplier<Store> store, long bytesMax) {
     }
 
     /** Returns a check of whether a snapshot that is taken now has come to exceed the limit. */
-    @SuppressWarnings("ReferenceEquality")
     BooleanSupplier track() {
-        Store pinned = store.get();
-        long compactedBefore = pinned.compactedBytes();
+        SnapshotRetention retention = new SnapshotRetention(store);
         return () -> {
+            long retained = retention.bytes();
             Store current = store.get();
-            long retained = pinned.compactedBytes() - compactedBefore;
-            if (current != pinned) {
-                retained += pinned.bytes();
-            }
             // A store that is too large by itself must still be able to leave through a backup.
-            return retained > 0 && current.bytes() + retained > bytesMax;
+            return retained > 0 && (current.isOnDisk() ? 0 : current.bytes()) + retained > bytesMax;
         };
     }
 }

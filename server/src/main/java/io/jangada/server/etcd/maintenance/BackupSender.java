@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,8 +33,9 @@ import java.util.function.Consumer;
 
 /**
  * Streams backups to clients. Each backup reads a snapshot taken at its start, while writes
- * continue. It is spooled to disk at once, which releases the snapshot, and is then sent as fast as
- * the client reads. If the disk has no room, it is sent from the snapshot instead.
+ * continue. A store in the storage engine is sent from that snapshot, as fast as the client reads.
+ * A store on the heap is first spooled to disk, which releases the snapshot, unless the disk has no
+ * room.
  */
 final class BackupSender {
     /** How often a backup that waits for its client checks the memory or disk that it holds. */
@@ -59,10 +61,11 @@ final class BackupSender {
             int backupsMax,
             Duration stallCheckInterval,
             int chunksPerIntervalMin,
-            BackupMemoryLimit memory) {
+            BackupMemoryLimit memory,
+            BackupDiskLimit disk) {
         /** Two backups, each read at a MiB a minute or more. */
-        static BackupLimits standard(BackupMemoryLimit memory) {
-            return new BackupLimits(2, Duration.ofSeconds(60), 32, memory);
+        static BackupLimits standard(BackupMemoryLimit memory, BackupDiskLimit disk) {
+            return new BackupLimits(2, Duration.ofSeconds(60), 32, memory, disk);
         }
     }
 
@@ -114,12 +117,11 @@ final class BackupSender {
         /** The answer to the request for a snapshot, until the backup has started from it. */
         private volatile @Nullable ImageOutcome outcome;
 
-        /**
-         * The snapshot while it is open. This and {@link #overMemoryLimit} hold on to the store.
-         */
+        /** The snapshot while it is open. This and {@link #overLimit} hold on to the store. */
         private @Nullable ServerSnapshot snapshot;
 
-        private BooleanSupplier overMemoryLimit = limits.memory.track();
+        private boolean onDisk;
+        private BooleanSupplier overLimit = () -> false;
 
         /** What to send; null until the file is ready. The stall check reads it. */
         private volatile @Nullable BackupStream stream;
@@ -127,6 +129,7 @@ final class BackupSender {
         private BackupLog.@Nullable Summary summary;
 
         private boolean ended;
+        private int wakesAtLastCheck;
         private long chunks;
         private long sentBytes;
 
@@ -166,6 +169,8 @@ final class BackupSender {
         }
 
         void onSnapshot(ImageOutcome taken) {
+            onDisk = limits.disk.store().get().isOnDisk();
+            overLimit = onDisk ? limits.disk.track() : limits.memory.track();
             outcome = taken;
             wake();
         }
@@ -201,6 +206,8 @@ final class BackupSender {
                 while (source != null && !ended && !abortIfAbandoned() && out.isReady()) {
                     sendChunk(source);
                 }
+            } catch (CancellationException _) {
+                // The backup was aborted while it was measured.
             } catch (StatusRuntimeException refused) {
                 abort(refused, String.valueOf(refused.getStatus().getDescription()));
             } catch (RuntimeException fault) {
@@ -222,11 +229,13 @@ final class BackupSender {
                 case ImageOutcome.Taken(var index, ServerSnapshot taken) -> {
                     snapshot = taken;
                     if (!abortIfAbandoned()) {
-                        EncodedBackup backup = encoder.encode(choice, index, taken.store());
+                        EncodedBackup backup =
+                                encoder.encode(
+                                        choice, index, taken.store(), this::requireNotAbandoned);
                         summary =
                                 new BackupLog.Summary(
                                         backup.format(), index, taken.store().revision());
-                        stream = spoolIfPossible(backup);
+                        stream = onDisk ? backup.streams().get() : spoolIfPossible(backup);
                     }
                 }
                 case ImageOutcome.Taken _, ImageOutcome.None _ ->
@@ -250,6 +259,16 @@ final class BackupSender {
             }
         }
 
+        /** Called for each record, so it checks only after a wake-up, as the timer causes them. */
+        private void requireNotAbandoned() {
+            int seenWakes = wakes.get();
+            boolean woken = seenWakes != wakesAtLastCheck;
+            wakesAtLastCheck = seenWakes;
+            if (woken && abortIfAbandoned()) {
+                throw new CancellationException();
+            }
+        }
+
         /** Ends the backup if it must not go on, and returns whether it did. */
         private boolean abortIfAbandoned() {
             if (out.isCancelled()) {
@@ -257,7 +276,11 @@ final class BackupSender {
                 log.aborted("the client cancelled the call");
             } else if (stalled) {
                 abort(EtcdError.SNAPSHOT_STUCK.exception(), "the client read too slowly");
-            } else if (overMemoryLimit.getAsBoolean()) {
+            } else if (onDisk && overLimit.getAsBoolean()) {
+                abort(
+                        EtcdError.SNAPSHOT_KEEPS_DISK.exception(),
+                        "it kept too much compacted history on disk");
+            } else if (!onDisk && overLimit.getAsBoolean()) {
                 abort(
                         EtcdError.SNAPSHOT_OUT_OF_MEMORY.exception(),
                         "it kept too much compacted history in memory");
@@ -299,7 +322,7 @@ final class BackupSender {
                 snapshot.close();
                 snapshot = null;
             }
-            overMemoryLimit = () -> false;
+            overLimit = () -> false;
         }
 
         private void end() {

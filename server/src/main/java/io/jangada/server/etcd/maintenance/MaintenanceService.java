@@ -25,11 +25,9 @@ import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.internal.StatusVersions;
-import io.jangada.database.StoreImage;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
-import io.jangada.node.ImageOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Refusal;
@@ -42,7 +40,6 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.Version;
 
 import org.jspecify.annotations.Nullable;
@@ -56,6 +53,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final Replica replica;
     private final BackupSender backups;
     private final BackupFormat backupFormat;
+    private final StoreHasher hasher;
 
     public MaintenanceService(RequestExecutor executor, Guard guard, BackupSettings settings) {
         this.guard = guard;
@@ -67,9 +65,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         BackupEncoder.of(replica),
                         new BackupSpool(settings.spoolDirectory()),
                         BackupSender.BackupLimits.standard(
-                                BackupMemoryLimit.ofHeap(replica::store)),
+                                BackupMemoryLimit.ofHeap(replica::store),
+                                BackupDiskLimit.standard(replica::store, settings::freeStoreBytes)),
                         BackupLog.of(replica));
         this.backupFormat = settings.format();
+        this.hasher = new StoreHasher(replica::snapshot);
     }
 
     /** Returns this service such that a Snapshot call can choose the backup's format. */
@@ -265,44 +265,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                                 .build());
     }
 
-    private interface HashResponder<T> {
-        T response(int hash, long hashRevision, StoreImage snapshot);
-    }
-
-    /** Hashes this member's store up to {@code revision}, or all of it for 0. */
-    private <T> void computeHash(long revision, StreamObserver<T> out, HashResponder<T> responder) {
-        CallContext call = CallContext.current();
-        replica.snapshot(outcome ->
-                call.blockingExecutor()
-                        .execute(() -> {
-                            switch (outcome) {
-                                case ImageOutcome.Taken(
-                                                var _,
-                                                ServerStateMachine.ServerSnapshot snapshot) -> {
-                                    try (snapshot) {
-                                        computeHash(revision, snapshot.store(), out, responder);
-                                    }
-                                }
-                                case ImageOutcome.Refused(Reason reason) ->
-                                        out.onError(EtcdError.of(reason).exception());
-                                case ImageOutcome.Taken _, ImageOutcome.None _ ->
-                                        throw new IllegalStateException(
-                                                "expected a snapshot of the store, got " + outcome);
-                            }
-                        }));
-    }
-
-    private static <T> void computeHash(
-            long revision, StoreImage snapshot, StreamObserver<T> out, HashResponder<T> responder) {
-        long hashRevision = revision <= 0 ? snapshot.revision() : revision;
-        if (hashRevision > snapshot.revision()) {
-            out.onError(EtcdError.FUTURE_REVISION.exception());
-        } else if (hashRevision < snapshot.compactRevision()) {
-            out.onError(EtcdError.COMPACTED.exception());
-        } else {
-            out.onNext(responder.response(snapshot.hash(hashRevision), hashRevision, snapshot));
-            out.onCompleted();
-        }
+    private <T> void computeHash(
+            long revision, StreamObserver<T> out, StoreHasher.Responder<T> responder) {
+        hasher.hash(
+                revision,
+                CallContext.current().blockingExecutor(),
+                (ServerCallStreamObserver<T>) out,
+                responder);
     }
 
     /** Does nothing: the store is in memory, and compaction already frees its space. */

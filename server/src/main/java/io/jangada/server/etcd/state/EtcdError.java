@@ -76,6 +76,10 @@ public enum EtcdError {
             Status.Code.ABORTED,
             "snapshot stopped: it keeps too much compacted history in memory; free disk space on"
                     + " the member, so that it can spool the snapshot"),
+    SNAPSHOT_KEEPS_DISK(
+            Status.Code.ABORTED,
+            "snapshot stopped: it keeps too much compacted history on the member's disk; save it"
+                    + " faster, or while less is written"),
     SNAPSHOT_NAME_TOO_LONG(
             Status.Code.FAILED_PRECONDITION,
             "etcd's snapshot format cannot hold a user or role whose name exceeds 32768 bytes;"

@@ -64,6 +64,7 @@ class BackupSenderTest {
     private final AtomicLong freeBytes = new AtomicLong();
 
     private long memoryBytesMax = Long.MAX_VALUE;
+    private long smallStoreBytes = Long.MAX_VALUE;
 
     @BeforeEach
     void fill() {
@@ -110,11 +111,13 @@ class BackupSenderTest {
             int backupsMax,
             Duration stallCheckInterval) {
         BackupMemoryLimit memory = new BackupMemoryLimit(database::store, memoryBytesMax);
+        BackupDiskLimit disk =
+                new BackupDiskLimit(database::store, freeBytes::get, smallStoreBytes);
         return new BackupSender(
                 snapshots,
                 new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
                 new BackupSpool(folder, freeBytes::get),
-                new BackupSender.BackupLimits(backupsMax, stallCheckInterval, 2, memory),
+                new BackupSender.BackupLimits(backupsMax, stallCheckInterval, 2, memory, disk),
                 LOG);
     }
 

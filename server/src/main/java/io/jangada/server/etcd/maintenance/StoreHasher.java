@@ -1,0 +1,111 @@
+package io.jangada.server.etcd.maintenance;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.jangada.database.StoreImage;
+import io.jangada.node.ImageOutcome;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
+import io.jangada.server.log.ExceptionMessages;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/**
+ * Answers Hash and HashKV. A hash reads the whole store, so few run at once, and one stops as soon
+ * as its client has left. Thread-safe.
+ */
+final class StoreHasher {
+    /** Each holds a thread of the blocking executor, a read-ahead buffer and one value. */
+    static final int HASHES_MAX = 8;
+
+    /** Builds the response of a call. */
+    interface Responder<T> {
+        T response(int hash, long hashRevision, StoreImage snapshot);
+    }
+
+    private final Consumer<Consumer<ImageOutcome>> snapshots;
+    private final Semaphore permits = new Semaphore(HASHES_MAX);
+
+    /**
+     * @param snapshots requests a snapshot and passes the outcome to its argument, once
+     */
+    StoreHasher(Consumer<Consumer<ImageOutcome>> snapshots) {
+        this.snapshots = snapshots;
+    }
+
+    /** Hashes the store up to {@code revision}, or all of it for 0, on {@code blocking}. */
+    <T> void hash(
+            long revision,
+            Executor blocking,
+            ServerCallStreamObserver<T> out,
+            Responder<T> responder) {
+        if (!permits.tryAcquire()) {
+            out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
+            return;
+        }
+        snapshots.accept(
+                outcome -> blocking.execute(() -> respond(outcome, revision, out, responder)));
+    }
+
+    private <T> void respond(
+            ImageOutcome outcome,
+            long revision,
+            ServerCallStreamObserver<T> out,
+            Responder<T> responder) {
+        try {
+            out.onNext(compute(outcome, revision, out, responder));
+            out.onCompleted();
+        } catch (CancellationException _) {
+            // The client has left.
+        } catch (StatusRuntimeException refused) {
+            out.onError(refused);
+        } catch (RuntimeException fault) {
+            out.onError(
+                    Status.INTERNAL
+                            .withDescription(
+                                    "the hash failed: " + ExceptionMessages.describe(fault))
+                            .asRuntimeException());
+        }
+    }
+
+    private <T> T compute(
+            ImageOutcome outcome,
+            long revision,
+            ServerCallStreamObserver<T> out,
+            Responder<T> responder) {
+        try (ServerSnapshot snapshot = snapshotOf(outcome)) {
+            StoreImage store = snapshot.store();
+            long hashRevision = revision <= 0 ? store.revision() : revision;
+            if (hashRevision > store.revision()) {
+                throw EtcdError.FUTURE_REVISION.exception();
+            }
+            if (hashRevision < store.compactRevision()) {
+                throw EtcdError.COMPACTED.exception();
+            }
+            int hash = store.hash(hashRevision, () -> requireNotCancelled(out));
+            return responder.response(hash, hashRevision, store);
+        } finally {
+            permits.release();
+        }
+    }
+
+    private static ServerSnapshot snapshotOf(ImageOutcome outcome) {
+        return switch (outcome) {
+            case ImageOutcome.Taken(var _, ServerSnapshot snapshot) -> snapshot;
+            case ImageOutcome.Refused(var reason) -> throw EtcdError.of(reason).exception();
+            case ImageOutcome.Taken _, ImageOutcome.None _ ->
+                    throw new IllegalStateException(
+                            "expected a snapshot of the store, got " + outcome);
+        };
+    }
+
+    private static void requireNotCancelled(ServerCallStreamObserver<?> out) {
+        if (out.isCancelled()) {
+            throw new CancellationException();
+        }
+    }
+}
