@@ -7,6 +7,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.ResultCodec;
@@ -17,6 +20,7 @@ import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
@@ -38,6 +42,19 @@ class DurableRestartTest extends DurableClusterTestBase {
             assertThat(files(one, "snapshot-")).isEmpty();
             assertThat(files(one, "checkpoint-")).isNotEmpty();
         }
+    }
+
+    @Test
+    void takesACheckpointAfter32MiBAtMost() {
+        SnapshotTrigger trigger = new SnapshotTrigger(SnapshotPolicy.DEFAULT);
+        DurableCounter machine = new DurableCounter(new Counter(), new DurableCounter.Storage());
+        StateMachine<Long> adapter =
+                new DurableMachineAdapter<>(
+                        machine, new Position(1, 1), new NodeState(VersionSupport.DEFAULT));
+
+        assertThat(trigger.recordEntry(31 << 20, adapter)).isFalse();
+        assertThat(trigger.recordEntry(1 << 20, adapter)).isTrue();
+        assertThat(adapter.snapshotBytes()).as("the disk space to reserve").isZero();
     }
 
     @Test
@@ -279,14 +296,13 @@ class DurableRestartTest extends DurableClusterTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1 4 9", "1 900 9", "3 4 9", "3 900 9"})
-    void stopsOnTheMachineOfAnotherCluster(String sizeIndexTerm) {
-        String[] fields = sizeIndexTerm.split(" ", -1);
-        world = VirtualCluster.durable(1, Integer.parseInt(fields[0]), OFTEN);
+    @CsvSource({"1, 4", "1, 900", "3, 4", "3, 900"})
+    void stopsOnTheMachineOfAnotherCluster(int members, long index) {
+        world = VirtualCluster.durable(1, members, OFTEN);
         add(5);
         VirtualMember one = world.get(1);
         awaitSum(one, 5);
-        Position foreign = new Position(Long.parseLong(fields[1]), Long.parseLong(fields[2]));
+        Position foreign = new Position(index, 9);
         one.storage.written = new DurableCounter.State(foreign, 77, new TreeMap<>());
 
         VirtualMember again = world.restart(one);

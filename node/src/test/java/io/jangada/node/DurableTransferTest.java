@@ -189,6 +189,22 @@ class DurableTransferTest extends DurableClusterTestBase {
     }
 
     @Test
+    void neverServesACheckpoint() {
+        add(19);
+        VirtualMember leader = world.leader();
+        world.until(() -> leader.member.status().snapshotIndex() == 20);
+        List<Message.SnapshotChunk> responses = new ArrayList<>();
+        world.lost =
+                message -> message instanceof Message.SnapshotChunk chunk && responses.add(chunk);
+        long term = leader.member.status().currentTerm();
+        Frame request = new Frame(1, new Message.FetchSnapshot(term, 20, term, -1), List.of());
+        leader.member.receiver().receive(world.follower().id, List.of(request));
+
+        world.until(() -> !responses.isEmpty());
+        assertThat(responses.getFirst().sizes().count()).isZero();
+    }
+
+    @Test
     void stopsWithTheCauseIfTheImageIsUnreadable() {
         VirtualMember leader = world.leader();
         leader.storage.unreadable = true;

@@ -212,7 +212,7 @@ final class MemoryDisk implements Disk {
         note("write", file, position, bytes.remaining());
         Inode inode = inode(file);
         long end = position + bytes.remaining();
-        if (file.startsWith("snapshot-") && end > inode.now.length) {
+        if (SnapshotFiles.ofData(file) != null && end > inode.now.length) {
             long used = names.values().stream().mapToLong(each -> each.now.length).sum();
             if (used + end - inode.now.length > capacity) {
                 throw new NoSpace("no space left", null);

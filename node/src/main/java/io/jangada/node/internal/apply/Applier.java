@@ -263,8 +263,8 @@ public final class Applier<R> implements Part {
     }
 
     /**
-     * Starts a flush of a durable machine after the last turn. Returns whether it is complete, or
-     * null if there is nothing to flush.
+     * Starts a flush of a durable machine after the last turn. Returns a test for its completion,
+     * or null if there is nothing to flush.
      */
     public @Nullable BooleanSupplier flushMachine() {
         if (durable == null || failed || restorer != null || !durable.machine().isDurable()) {

@@ -28,13 +28,18 @@ final class SnapshotTransfers {
     private static final System.Logger LOG = System.getLogger(SnapshotTransfers.class.getName());
 
     /** A follower that is silent for this long is gone. A restart takes less, and resumes. */
-    static final long GONE_NANOS = 30_000_000_000L;
+    private static final long GONE_NANOS = 30_000_000_000L;
 
     /** The time after which an export that is not requested counts as unused. */
-    static final long UNUSED_NANOS = 10_000_000_000L;
+    private static final long UNUSED_NANOS = 10_000_000_000L;
 
     /** The retained log may reach this many times the policy's bytes, or the export's size. */
     private static final int RETAINED_FACTOR = 4;
+
+    /** The heap holds a few bytes for each retained entry, and for every 16 KiB of them. */
+    private static final long RETAINED_ENTRIES_MAX = 4_000_000;
+
+    private static final long RETAINED_BYTES_MAX = 8L << 30;
 
     /** A follower that was offered a snapshot and has not caught up since. */
     private static final class Transfer {
@@ -222,14 +227,14 @@ final class SnapshotTransfers {
     }
 
     private long retain(long upTo, long index, Status status) {
-        long bytesMax =
-                Math.max(
-                        RETAINED_FACTOR
-                                * Math.min(policy.bytes(), Long.MAX_VALUE / RETAINED_FACTOR),
-                        exportBytes);
         boolean inLog = index > 0 && index >= status.firstLogIndex() - 1;
-        return inLog && journal.bytesBetween(index, status.lastApplied()) <= bytesMax
-                ? Math.min(upTo, index)
-                : upTo;
+        return inLog && isWithinBound(index, status.lastApplied()) ? Math.min(upTo, index) : upTo;
+    }
+
+    private boolean isWithinBound(long index, long lastApplied) {
+        long policyBytes = RETAINED_FACTOR * Math.min(policy.bytes(), RETAINED_BYTES_MAX);
+        long bytesMax = Math.min(Math.max(policyBytes, exportBytes), RETAINED_BYTES_MAX);
+        return lastApplied - index <= RETAINED_ENTRIES_MAX
+                && journal.bytesBetween(index, lastApplied) <= bytesMax;
     }
 }

@@ -20,6 +20,9 @@ final class ChunkScheduler {
     /** The most chunk requests in flight. */
     static final int IN_FLIGHT_MAX = 2;
 
+    /** The same for a durable state machine, so that chunks keep arriving during an fsync. */
+    static final int DURABLE_IN_FLIGHT_MAX = 4;
+
     /** The manifest is requested like a chunk with this offset. */
     static final long MANIFEST_OFFSET = -1;
 
@@ -87,14 +90,14 @@ final class ChunkScheduler {
         return !progressed && now - lastProgressNanos >= 3 * timeoutNanos;
     }
 
-    /** Requests those {@code offsets} that are not in flight, up to the in-flight limit. */
-    void request(List<Long> offsets, long now, ChunkRequester requester) {
+    /** Requests those {@code offsets} that are not in flight, up to {@code inFlightMax}. */
+    void request(List<Long> offsets, int inFlightMax, long now, ChunkRequester requester) {
         ServerId source = sources.peekFirst();
         if (source == null) {
             return;
         }
         for (long offset : offsets) {
-            if (inFlight.size() < IN_FLIGHT_MAX && !inFlight.containsKey(offset)) {
+            if (inFlight.size() < inFlightMax && !inFlight.containsKey(offset)) {
                 inFlight.put(offset, now);
                 requester.send(
                         source,

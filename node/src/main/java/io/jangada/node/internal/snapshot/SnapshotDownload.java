@@ -46,13 +46,17 @@ final class SnapshotDownload {
     private DownloadPhase phase = DownloadPhase.REQUESTING_MANIFEST;
     private @Nullable DownloadState finalState;
 
-    /** Whether two snapshots of one index may differ, as those of a durable machine do. */
-    private final boolean sourcesDiffer;
+    /** Whether the state machine is durable, so that two snapshots of one index may differ. */
+    private final boolean durable;
 
-    SnapshotDownload(Snapshots files, ChunkScheduler scheduler, boolean sourcesDiffer) {
-        this.sourcesDiffer = sourcesDiffer;
+    SnapshotDownload(Snapshots files, ChunkScheduler scheduler, boolean durable) {
+        this.durable = durable;
         this.files = files;
         this.scheduler = scheduler;
+    }
+
+    private int inFlightMax() {
+        return durable ? ChunkScheduler.DURABLE_IN_FLIGHT_MAX : ChunkScheduler.IN_FLIGHT_MAX;
     }
 
     SnapshotWorker.DownloadProgress progress() {
@@ -114,7 +118,7 @@ final class SnapshotDownload {
             return DownloadState.ABORTED;
         }
         if (mayRequest) {
-            scheduler.request(offsets, now, requester);
+            scheduler.request(offsets, inFlightMax(), now, requester);
         }
         return DownloadState.WAITING;
     }
@@ -145,7 +149,7 @@ final class SnapshotDownload {
         }
         List<Long> offsets = new ArrayList<>();
         int number = files.missing(0);
-        while (number >= 0 && offsets.size() < ChunkScheduler.IN_FLIGHT_MAX) {
+        while (number >= 0 && offsets.size() < inFlightMax()) {
             offsets.add((long) number * wanted.chunkBytes());
             number = files.missing(number + 1);
         }
@@ -204,7 +208,7 @@ final class SnapshotDownload {
             finalState = DownloadState.DISK_FULL;
         } else if (outcome == Outcome.FAILED) {
             finalState = DownloadState.ABORTED;
-        } else if (outcome == Outcome.BAD && sourcesDiffer) {
+        } else if (outcome == Outcome.BAD && durable) {
             // The manifest's source may be gone for good. The next offer starts with a new one.
             finalState = DownloadState.ABORTED;
         }

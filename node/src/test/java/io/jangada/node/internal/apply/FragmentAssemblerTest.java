@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.SeekableImage;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Payload;
@@ -127,6 +128,43 @@ final class FragmentAssemblerTest {
             FragmentAssembler restored = restore(snapshot, chunkBytes);
             assertThat(restored.held()).isEqualTo(assembler.held());
             assertThat(restored.add(4, fragment(ID, 2))).isEqualTo(COMMAND);
+        }
+    }
+
+    @Test
+    void seekableImageStaysSeekableBehindFragmentsAndHeader() {
+        assertThat(add(OF_OTHER_MEMBER, 0)).isNull();
+        assertThat(add(ID, 0, 1)).isNull();
+        Bytes state = Bytes.utf8("state");
+        Image stream = Image.of(state);
+        Image machine =
+                new SeekableImage() {
+                    @Override
+                    public long size() {
+                        return state.size();
+                    }
+
+                    @Override
+                    public Bytes read(long offset, int length) {
+                        return state.slice((int) offset, (int) offset + length);
+                    }
+
+                    @Override
+                    public @Nullable Bytes next() {
+                        return stream.next();
+                    }
+                };
+        SeekableImage image =
+                (SeekableImage)
+                        FragmentSnapshot.wrap(
+                                assembler, Image.withHeader(Bytes.utf8("header"), machine));
+        Bytes all = readAll(image);
+
+        assertThat(image.size()).isEqualTo(all.size());
+        for (int from = 0; from < all.size(); from++) {
+            for (int to = from + 1; to <= all.size(); to += 7) {
+                assertThat(image.read(from, to - from)).isEqualTo(all.slice(from, to));
+            }
         }
     }
 
