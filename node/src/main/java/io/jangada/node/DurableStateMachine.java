@@ -71,7 +71,7 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     /**
      * Whether the state is on disk yet. While this is false, the member treats the machine like any
      * other {@link StateMachine}. It may change from false to true, but not back, for a machine
-     * that moves its state from memory to disk. {@link #commit} and {@link #saveResult} are called
+     * that moves its state from memory to disk. {@link #commit} is called
      * only while it is true, and until the first commit {@link #open} must return {@link
      * Position#NONE}.
      */
@@ -90,10 +90,22 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     }
 
     /**
+     * Captures the state for a follower, in place of {@link #snapshot}, which then serves only
+     * {@link Node#snapshot}. A machine overrides this if it has a faster form for its own kind,
+     * such as its files. Its restorer must accept both forms.
+     */
+    default @Nullable Image snapshotForFollower() {
+        return snapshot();
+    }
+
+    /**
      * Stores the result of the {@linkplain #resultCodec session} command at {@code index}, as part
      * of the next {@link #commit}. The member needs it to rebuild its sessions after a restart,
      * because it does not apply that command again. Without it, a retry of such a command gets
      * {@link SessionOutcome.ResponseUnavailable} from this member.
+     *
+     * <p>This is also called before the machine is {@linkplain #isDurable durable}, as its first
+     * commit covers those commands too.
      */
     default void saveResult(long index, Bytes result) {}
 

@@ -116,6 +116,21 @@ public final class Recovery {
         return forceNewCluster(disk, expected, newCluster, limits);
     }
 
+    /**
+     * Reads the identity of a directory and changes nothing. The code that opens a durable state
+     * machine may call this, to check that the machine's data belongs to the directory.
+     *
+     * @throws IOException if the identity is missing, corrupt or of a newer format
+     */
+    public static Identity readIdentity(Disk disk) throws IOException {
+        try {
+            RecoveryReader reader = new RecoveryReader(disk, List.of(), new FindingCollector());
+            return reader.readIdentity().content().identity();
+        } catch (RecoveryException | MetadataBlock.NewerFormatException unusable) {
+            throw new IOException(unusable.getMessage(), unusable);
+        }
+    }
+
     private static Opening run(Disk disk, Recovery recovery) {
         String reason;
         try {

@@ -67,7 +67,7 @@ public final class Checkpointer {
             }
             if (exportRequested) {
                 exportRequested = false;
-                Image image = machine.snapshot();
+                Image image = machine.snapshotForFollower();
                 inbox.report(
                         new DriverInbox.ExportCaptured(
                                 lastApplied, image == null ? null : envelope.apply(image)));

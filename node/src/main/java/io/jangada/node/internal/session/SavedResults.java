@@ -31,9 +31,6 @@ public final class SavedResults {
     }
 
     void save(long index, Bytes summary, @Nullable Bytes response) {
-        if (!machine.isDurable()) {
-            return;
-        }
         Bytes rest = response == null ? Bytes.EMPTY : response;
         ByteBuffer record = ByteBuffer.allocate(2 + summary.size() + rest.size());
         summary.writeTo(record.put((byte) summary.size()));
