@@ -10,6 +10,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The key-value store as a replicated state machine: each log entry is one command. The apply
  * thread is the store's only writer. Any thread may read {@link #store()} at any time; for a
@@ -48,6 +50,9 @@ public final class Database implements StateMachine<Result> {
     /** The state that a snapshot restore replaces atomically. */
     private record Stores(Store store, AuthStore auth) {}
 
+    /** Receives the commands that reach the store while it is converted. Apply thread only. */
+    private @Nullable StoreConversion conversion;
+
     /**
      * Applies a command written by {@link Commands#encode}. Called on the apply thread.
      *
@@ -84,10 +89,28 @@ public final class Database implements StateMachine<Result> {
         if (denied != null) {
             return denied;
         }
-        Result result = current.store.apply(proposed.command(), proposed.quotaBytes(), budget);
-        int steps = gcSteps(countChanges(result)) + entry.command().size() / GC_BYTES_PER_STEP;
-        current.store.collectGarbage(steps);
+        if (conversion != null) {
+            conversion.enqueue(proposed, entry.command().size());
+        }
+        return applyTo(current.store, proposed, entry.command().size(), budget);
+    }
+
+    /** Applies an authorized command, then the garbage collection that it has earned. */
+    static Result applyTo(
+            Store store, DecodedCommand proposed, int encodedBytes, ResultBudget budget) {
+        Result result = store.apply(proposed.command(), proposed.quotaBytes(), budget);
+        store.collectGarbage(gcSteps(countChanges(result)) + encodedBytes / GC_BYTES_PER_STEP);
         return result;
+    }
+
+    void forwardCommandsTo(@Nullable StoreConversion target) {
+        conversion = target;
+    }
+
+    /** Replaces the whole state. */
+    void replace(Store store, AuthStore auth, boolean keepEventOrder) {
+        stores = new Stores(store, auth);
+        keepsEventOrder = keepEventOrder;
     }
 
     /** Returns the codec with which the node answers the retries of client sessions. */
@@ -151,10 +174,8 @@ public final class Database implements StateMachine<Result> {
     /** Returns a snapshot restorer. Reads and pins that began on the old store finish on it. */
     @Override
     public Loader restorer() {
-        return new StoreRestorer((store, auth, hasEventOrders) -> {
-            stores = new Stores(store, auth);
-            keepsEventOrder |= hasEventOrders;
-        });
+        return new StoreRestorer((store, auth, hasEventOrders) ->
+                replace(store, auth, keepsEventOrder || hasEventOrders));
     }
 
     /**

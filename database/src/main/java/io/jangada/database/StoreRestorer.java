@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Restores a store from the bytes of a {@link StoreImage}, record by record. It accepts only
@@ -25,13 +26,22 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         void restored(Store store, AuthStore auth, boolean hasEventOrders);
     }
 
+    private final Function<StoreSnapshotHeader, Assembly> assemblies;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
     private final List<EventOrder> eventOrders = new ArrayList<>();
     private AuthStore.State auth = AuthStore.State.INITIAL;
     private @Nullable Assembly assembly;
 
+    /** Restores to the heap. */
     StoreRestorer(Callback callback) {
+        this(
+                header -> new Assembly(header.revision(), header.compactRevision(), header.full()),
+                callback);
+    }
+
+    StoreRestorer(Function<StoreSnapshotHeader, Assembly> assemblies, Callback callback) {
+        this.assemblies = assemblies;
         this.callback = callback;
     }
 
@@ -52,7 +62,7 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
-        Assembly started = new Assembly(header.revision(), header.compactRevision(), header.full());
+        Assembly started = assemblies.apply(header);
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());
         eventOrders.forEach(started::add);

@@ -1,0 +1,180 @@
+package io.jangada.database;
+
+import io.jangada.kv.Store;
+import io.jangada.kv.engine.EngineDirectory;
+import io.jangada.kv.engine.EngineException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when a {@link StoreConversion} starts, how fast it goes, and when it is given up for lack
+ * of disk space and tried again. Owned by the apply thread.
+ */
+final class StoreConverter {
+
+    /** The work of one step. A store of up to four steps is converted at once. */
+    static final int STEP_BYTES = 256 << 10;
+
+    private static final int STEPS_AT_ONCE = 4;
+
+    /**
+     * The disk space that is left to the log and the engine's buffers: the store's size, bounded.
+     */
+    private static final long RESERVE_BYTES_MIN = 1 << 20;
+
+    private static final long RESERVE_BYTES_MAX = 192 << 20;
+
+    /** The calls of {@link #maintain} between two attempts; an idle member makes two a second. */
+    private static final int RETRY_CALLS_MIN = 4;
+
+    private static final int RETRY_CALLS_MAX = 1 << 12;
+
+    private final Database database;
+    private final EngineDirectory directory;
+    private final long cacheBytes;
+    private final LongSupplier usableBytes;
+    private final int stepBytes;
+    private final ConversionListener listener;
+
+    private @Nullable StoreConversion conversion;
+    private boolean required;
+    private boolean postponed;
+    private int retryCalls = RETRY_CALLS_MIN;
+    private int callsUntilRetry;
+
+    StoreConverter(
+            Database database,
+            EngineDirectory directory,
+            long cacheBytes,
+            LongSupplier usableBytes,
+            int stepBytes,
+            ConversionListener listener) {
+        this.database = database;
+        this.directory = directory;
+        this.cacheBytes = cacheBytes;
+        this.usableBytes = usableBytes;
+        this.stepBytes = stepBytes;
+        this.listener = listener;
+    }
+
+    /** Starts the conversion, and returns its result if the store is small. */
+    @Nullable DatabaseEngine begin() {
+        if (required) {
+            return null;
+        }
+        required = true;
+        StoreConversion started = tryStart();
+        boolean small = database.store().bytes() <= (long) STEPS_AT_ONCE * stepBytes;
+        return started != null && small && started.step(Long.MAX_VALUE) ? finish(started) : null;
+    }
+
+    private @Nullable StoreConversion tryStart() {
+        Store store = database.store();
+        if (usableBytes.getAsLong() < neededBytes()) {
+            postpone();
+            return null;
+        }
+        try {
+            conversion = new StoreConversion(store, directory.create(), cacheBytes);
+        } catch (EngineException failure) {
+            if (usableBytes.getAsLong() >= reserveBytes()) {
+                throw failure;
+            }
+            postpone();
+            return null;
+        }
+        postponed = false;
+        database.forwardCommandsTo(conversion);
+        listener.started(store.bytes());
+        return conversion;
+    }
+
+    private long reserveBytes() {
+        return Math.clamp(database.store().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
+    }
+
+    private long neededBytes() {
+        return database.store().bytes() + 2 * reserveBytes();
+    }
+
+    private void postpone() {
+        callsUntilRetry = retryCalls;
+        if (!postponed) {
+            postponed = true;
+            listener.postponed(neededBytes(), usableBytes.getAsLong());
+        }
+    }
+
+    /** Does the work that the commands so far have asked for. Call it after each command. */
+    void keepPace() {
+        StoreConversion running = conversion;
+        while (running != null && running.debtBytes() >= stepBytes && requireSpace(running)) {
+            boolean unused = running.step(stepBytes);
+        }
+    }
+
+    /** Does one step, and returns the result if that was the last one. */
+    @Nullable DatabaseEngine maintain() {
+        StoreConversion running = conversion;
+        if (running == null) {
+            callsUntilRetry = Math.max(0, callsUntilRetry - 1);
+            if (required && callsUntilRetry == 0) {
+                StoreConversion unused = tryStart();
+            }
+            return null;
+        }
+        return requireSpace(running) && running.step(stepBytes) && running.pollFlush()
+                ? finish(running)
+                : null;
+    }
+
+    /** Whether {@link #maintain} has work that does not wait for anything. */
+    boolean hasWork() {
+        return conversion != null && !conversion.isWaiting();
+    }
+
+    /**
+     * A write to an engine waits while the disk is full. The conversion ends before that, which
+     * also gives its space back to the log.
+     */
+    private boolean requireSpace(StoreConversion running) {
+        if (!running.engine().isDiskFull() && usableBytes.getAsLong() >= reserveBytes()) {
+            return true;
+        }
+        abandon();
+        retryCalls = Math.min(RETRY_CALLS_MAX, 2 * retryCalls);
+        postpone();
+        return false;
+    }
+
+    private DatabaseEngine finish(StoreConversion done) {
+        DatabaseEngine converted = done.finish(database.store());
+        database.forwardCommandsTo(null);
+        conversion = null;
+        required = false;
+        return converted;
+    }
+
+    private void abandon() {
+        if (conversion != null) {
+            database.forwardCommandsTo(null);
+            conversion.close();
+            conversion = null;
+        }
+    }
+
+    /** Ends the conversion for good, because a snapshot replaces the store. */
+    void cancel() {
+        if (conversion != null) {
+            listener.superseded();
+        }
+        abandon();
+        required = false;
+    }
+
+    long queuedBytes() {
+        return conversion == null ? 0 : conversion.queuedBytes();
+    }
+}
