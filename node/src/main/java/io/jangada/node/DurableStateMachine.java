@@ -71,9 +71,8 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     /**
      * Whether the state is on disk yet. While this is false, the member treats the machine like any
      * other {@link StateMachine}. It may change from false to true, but not back, for a machine
-     * that moves its state from memory to disk. {@link #commit} is called
-     * only while it is true, and until the first commit {@link #open} must return {@link
-     * Position#NONE}.
+     * that moves its state from memory to disk. {@link #commit} is called only while it is true,
+     * and until the first commit {@link #open} must return {@link Position#NONE}.
      */
     default boolean isDurable() {
         return true;

@@ -20,6 +20,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -48,7 +49,15 @@ final class ReleasedDataTest {
     @Test
     void opensTheDataDirectory() throws Exception {
         assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
-        assertComplete(folder.resolve("a"));
+        assertComplete(folder.resolve("a"), 32, "--max-cluster-version=1");
+        assertThat(folder.resolve("a/store")).doesNotExist();
+    }
+
+    @Test
+    void movesTheDataDirectorysStoreToDisk() throws Exception {
+        assertComplete(folder.resolve("a"), 32);
+        assertThat(folder.resolve("a/store")).isDirectoryContaining("glob:**/engine-*");
+        assertComplete(folder.resolve("a"), 33);
     }
 
     @Test
@@ -65,17 +74,18 @@ final class ReleasedDataTest {
                         "--initial-cluster=a=" + peerUrl);
 
         assertThat(result.out()).startsWith("Restored 23 keys at revision 31");
-        assertComplete(data);
+        assertComplete(data, 32);
     }
 
-    private void assertComplete(Path data) throws Exception {
-        try (TestMember member =
-                        TestMember.start(
-                                data,
-                                "--name=a",
-                                "--listen-peer-urls=" + peerUrl,
-                                "--initial-advertise-peer-urls=" + peerUrl,
-                                "--initial-cluster=a=" + peerUrl);
+    private void assertComplete(Path data, long nextRevision, String... more) throws Exception {
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.addAll(
+                List.of(
+                        "--name=a",
+                        "--listen-peer-urls=" + peerUrl,
+                        "--initial-advertise-peer-urls=" + peerUrl,
+                        "--initial-cluster=a=" + peerUrl));
+        try (TestMember member = TestMember.start(data, flags.toArray(String[]::new));
                 Client root = member.client().user("root", "root-password").build();
                 Client ann = member.client().user("ann", "ann-password").build();
                 Client anonymous = member.client().build()) {
@@ -97,7 +107,7 @@ final class ReleasedDataTest {
 
             assertLease(root.leaseTimeToLive(17, true), 3600, "leased/1");
             assertLease(root.leaseTimeToLive(18, true), 7200, "leased/2");
-            assertThat(root.put("new", "value").header().revision()).isEqualTo(32);
+            assertThat(root.put("new", "value").header().revision()).isEqualTo(nextRevision);
         }
     }
 

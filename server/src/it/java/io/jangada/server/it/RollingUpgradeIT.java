@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Upgrades three members of the real previous release one at a time, under load. One goes back, the
- * cluster version rises when the hold is lifted, and the previous release is then refused.
+ * cluster version rises and the stores move to disk when the hold is lifted, and the previous
+ * release is then refused.
  */
 @Tag("long")
 final class RollingUpgradeIT {
@@ -131,6 +132,9 @@ final class RollingUpgradeIT {
         startNew(1);
         workload.sendOtherCommands(1);
         assertClusterVersion(ClusterVersion.INITIAL);
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            assertThat(cluster.data(member).resolve("store")).doesNotExist();
+        }
 
         stop(2);
         startNew(2);
@@ -139,6 +143,7 @@ final class RollingUpgradeIT {
             Await.until(
                     "the version rises on m" + i,
                     () -> status(i).clusterVersion() == ClusterVersion.LATEST);
+            cluster.member(member).awaitLine("moved the store");
         }
         cluster.member(0).awaitLine("the cluster version rose from 1 to 2");
         putLargeValue(0, LARGE_VALUE_BYTES);

@@ -1,7 +1,8 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
-import io.jangada.database.Database;
+import io.jangada.database.DurableDatabase;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.Chance;
 import io.jangada.node.Recording;
 import io.jangada.node.StorageReader;
@@ -182,7 +183,7 @@ record DataDirectoryReport(
 
     private static long loadNewestSnapshot(StorageReader reader, List<Finding> findings)
             throws IOException {
-        Database database = new Database();
+        DurableDatabase database = new DurableDatabase(new MemoryEngineDirectory(), 0);
         ServerStateMachine machine =
                 new ServerStateMachine(
                         database,

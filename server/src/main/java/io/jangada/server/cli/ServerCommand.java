@@ -5,9 +5,10 @@ import io.jangada.server.config.KnownFlags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.member.Logging;
-import io.jangada.server.member.MemberServer;
+import io.jangada.server.member.MemberSupervisor;
 import io.jangada.server.member.OutOfMemoryGuard;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.systemd.SystemdNotifier;
@@ -61,6 +62,7 @@ public final class ServerCommand implements Callable<Integer> {
             printVersion();
             return 0;
         }
+        StoreDirectory.preloadLibrary();
         output.capture();
         SystemdNotifier systemd = SystemdNotifier.start(System.getenv("NOTIFY_SOCKET"));
         ServerConfig config = ConfigLoader.load(Flags.read(arguments, System.getenv()));
@@ -68,7 +70,7 @@ public final class ServerCommand implements Callable<Integer> {
         config.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         ProcessTerminator terminator = new ProcessTerminator();
         OutOfMemoryGuard.install(terminator);
-        MemberServer member = MemberServer.start(config, terminator);
+        MemberSupervisor member = MemberSupervisor.start(config, terminator);
         Runnable stop =
                 () -> {
                     systemd.stopping();
@@ -81,15 +83,12 @@ public final class ServerCommand implements Callable<Integer> {
                     .name("input")
                     .start(() -> closeAtEndOfInput(System.in, member));
         }
-        if (member.awaitReady(systemd::waiting)) {
-            systemd.ready();
-        }
-        member.awaitClosed();
+        member.run(systemd::waiting, systemd::ready);
         Logging.flush();
         return 0;
     }
 
-    private static void closeAtEndOfInput(InputStream input, MemberServer member) {
+    private static void closeAtEndOfInput(InputStream input, MemberSupervisor member) {
         try {
             long _ = input.transferTo(OutputStream.nullOutputStream());
         } catch (IOException broken) {

@@ -7,7 +7,6 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
@@ -20,6 +19,8 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.transport.IncarnationFile;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -30,7 +31,8 @@ import java.util.SortedMap;
 /**
  * A member's opened and locked data directory. The file {@code cluster} holds the bootstrap record;
  * {@code member/} holds the write-ahead log, the snapshots, the identity, the boots and the flight
- * recorder; {@code peers} holds the incarnations of the other members.
+ * recorder; {@code store/} holds the storage engine; {@code peers} holds the incarnations of the
+ * other members.
  */
 public record DataDirectory(
         ClusterBootstrap bootstrap,
@@ -46,6 +48,9 @@ public record DataDirectory(
     /** The subdirectory for the write-ahead log, the snapshots and the identity. */
     public static final String MEMBER = "member";
 
+    /** The subdirectory for the storage engine; it does not exist at cluster version 1. */
+    public static final String STORE = "store";
+
     /** A marker file that exists while a restore into the directory is unfinished. */
     public static final String RESTORING = "restoring";
 
@@ -60,8 +65,19 @@ public record DataDirectory(
 
     private static final System.Logger LOG = System.getLogger(DataDirectory.class.getName());
 
-    /** Opens or creates the directory of the member that {@code config} describes, and locks it. */
+    /** Like {@link #open(ServerConfig, StoreDirectory)}, but closes the store again. */
     public static DataDirectory open(ServerConfig config) throws StartupException {
+        try (StoreDirectory store = new StoreDirectory(config, null)) {
+            return open(config, store);
+        }
+    }
+
+    /**
+     * Opens or creates the directory of the member that {@code config} describes, locks it, and
+     * opens {@code store}, which the caller closes in any case.
+     */
+    public static DataDirectory open(ServerConfig config, StoreDirectory store)
+            throws StartupException {
         Path directory = config.dataDir();
         if (Files.exists(directory.resolve(RESTORING))) {
             throw new StartupException(
@@ -96,19 +112,25 @@ public record DataDirectory(
                                     disk,
                                     expectedIdentity(bootstrap),
                                     ForceNewCluster.of(bootstrap, config),
-                                    Limits.DEFAULT)
+                                    Limits.DEFAULT,
+                                    () -> store.open(disk, false))
                             : Recovery.open(
                                     disk,
                                     expectedIdentity(bootstrap),
                                     bootstrap.isOnlyMember(),
-                                    Limits.DEFAULT);
+                                    Limits.DEFAULT,
+                                    () -> store.open(disk, true));
+        } catch (StoreDirectory.Refusal refused) {
+            throw refused.reason;
         } catch (IOException unusable) {
             throw new StartupException("data directory " + directory + " cannot be used", unusable);
         }
         return switch (recovery) {
             case Opening.Refused(String reason) ->
-                    throw new StartupException("data directory " + directory + ": " + reason);
+                    throw new StartupException(
+                            "data directory " + directory + ": " + store.explainRefusal(reason));
             case Opening.Recovered storage -> {
+                completeOpen(store, bootstrap, storage);
                 storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
                 if (isRestart
                         && bootstrap.mode() == ClusterBootstrap.Mode.JOINED
@@ -127,6 +149,45 @@ public record DataDirectory(
         };
     }
 
+    private static void completeOpen(
+            StoreDirectory store, ClusterBootstrap bootstrap, Opening.Recovered storage)
+            throws StartupException {
+        try {
+            store.completeOpen(storage.identity(), hasOtherVoters(bootstrap, storage));
+        } catch (StartupException refused) {
+            throw unlock(storage, refused);
+        }
+    }
+
+    /** Releases the directory of a member that does not start, and returns {@code refused}. */
+    private static StartupException unlock(Opening.Recovered storage, StartupException refused) {
+        try {
+            storage.journal().close();
+        } catch (IOException unclosed) {
+            refused.addSuppressed(unclosed);
+        }
+        return refused;
+    }
+
+    private static boolean hasOtherVoters(ClusterBootstrap bootstrap, Opening.Recovered storage) {
+        SortedMap<Long, Members> logged = storage.log().configurations();
+        Members latest = logged.isEmpty() ? snapshotMembers(storage) : logged.get(logged.lastKey());
+        if (latest == null) { // Recovery accepts a lost snapshot only if it knows of peers.
+            return storage.isLost() || !bootstrap.isOnlyMember();
+        }
+        return latest.voters().stream().anyMatch(voter -> !voter.equals(bootstrap.memberId()));
+    }
+
+    private static @Nullable Members snapshotMembers(Opening.Recovered storage) {
+        Manifest snapshot = storage.snapshot();
+        try {
+            return snapshot == null ? null : Codec.decodeMembers(snapshot.members());
+        } catch (Malformed malformed) {
+            throw new IllegalStateException(
+                    "recovery accepted a malformed configuration in the snapshot", malformed);
+        }
+    }
+
     private static BootGuard openBootGuard(Path directory, Opening.Recovered storage)
             throws StartupException {
         try {
@@ -136,15 +197,10 @@ public record DataDirectory(
                     Chance.system()::bits,
                     System::nanoTime);
         } catch (IOException unusable) {
-            StartupException refused =
+            throw unlock(
+                    storage,
                     new StartupException(
-                            "data directory " + directory + ": " + unusable.getMessage());
-            try (Journal _ = storage.journal()) {
-                throw refused;
-            } catch (IOException unclosed) {
-                refused.addSuppressed(unclosed);
-                throw refused;
-            }
+                            "data directory " + directory + ": " + unusable.getMessage()));
         }
     }
 
@@ -173,15 +229,9 @@ public record DataDirectory(
     /** Whether a configuration in the log or in the snapshot contains {@code member}. */
     private static boolean isInStoredConfiguration(Opening.Recovered storage, ServerId member) {
         SortedMap<Long, Members> logged = storage.log().configurations();
-        Manifest snapshot = storage.snapshot();
-        try {
-            return logged.values().stream().anyMatch(members -> members.all().contains(member))
-                    || (snapshot != null
-                            && Codec.decodeMembers(snapshot.members()).all().contains(member));
-        } catch (Malformed malformed) {
-            throw new IllegalStateException(
-                    "recovery accepted a malformed configuration in the snapshot", malformed);
-        }
+        Members snapshot = snapshotMembers(storage);
+        return logged.values().stream().anyMatch(members -> members.all().contains(member))
+                || (snapshot != null && snapshot.all().contains(member));
     }
 
     private static void checkStillMember(
@@ -190,12 +240,7 @@ public record DataDirectory(
         try {
             bootstrap.checkStillMember(config.dataDir(), config.security().peers());
         } catch (StartupException removed) {
-            try (Journal _ = storage.journal()) {
-                throw removed;
-            } catch (IOException unclosed) {
-                removed.addSuppressed(unclosed);
-                throw removed;
-            }
+            throw unlock(storage, removed);
         }
     }
 

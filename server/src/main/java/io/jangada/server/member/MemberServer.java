@@ -1,7 +1,7 @@
 package io.jangada.server.member;
 
 import io.jangada.database.Commands;
-import io.jangada.database.Database;
+import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
 import io.jangada.node.LatencyListener;
@@ -24,6 +24,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RemovalMarker;
+import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.MemberChangeValidator;
@@ -49,7 +50,10 @@ import io.jangada.server.monitor.HealthEndpoints;
 import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.PeerMetrics;
+import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -80,6 +84,8 @@ public final class MemberServer implements AutoCloseable {
     private static final int NODE_COMMAND_BYTES_MIN = 4 << 20;
 
     private final ServerConfig config;
+    private final StoreDirectory store;
+    private final boolean snapshotLost;
     private final Node<Result> node;
     private final Replica replica;
     private final BootGuard bootGuard;
@@ -95,6 +101,8 @@ public final class MemberServer implements AutoCloseable {
 
     private MemberServer(
             ServerConfig config,
+            StoreDirectory store,
+            boolean snapshotLost,
             Node<Result> node,
             Replica replica,
             BootGuard bootGuard,
@@ -106,6 +114,8 @@ public final class MemberServer implements AutoCloseable {
             ClusterVersionLog versionLog,
             ClientFrontend frontend) {
         this.config = config;
+        this.store = store;
+        this.snapshotLost = snapshotLost;
         this.node = node;
         this.replica = replica;
         this.bootGuard = bootGuard;
@@ -123,9 +133,25 @@ public final class MemberServer implements AutoCloseable {
      * can serve them.
      */
     public static MemberServer start(ServerConfig config, Stop stop) throws StartupException {
-        DataDirectory data = DataDirectory.open(config);
+        return start(config, stop, new StoreDirectory(config, null));
+    }
+
+    /** Starts a member that owns {@code store}. */
+    static MemberServer start(ServerConfig config, Stop stop, StoreDirectory store)
+            throws StartupException {
+        try {
+            return start(config, stop, store, DataDirectory.open(config, store));
+        } catch (StartupException | RuntimeException failed) {
+            store.close();
+            throw failed;
+        }
+    }
+
+    private static MemberServer start(
+            ServerConfig config, Stop stop, StoreDirectory store, DataDirectory data)
+            throws StartupException {
         MemberAttributes attributes = new MemberAttributes(data.bootstrap().names());
-        Database database = new Database();
+        DurableDatabase database = store.database();
         GrpcTransport transport = PeerTransports.create(config, data);
         transport.markAddedAt(data.addedAtIndex());
         io.jangada.node.Config nodeConfig = nodeConfig(config, data.bootstrap(), attributes);
@@ -171,9 +197,12 @@ public final class MemberServer implements AutoCloseable {
                             leaseRenewals,
                             users(config, database, tokens),
                             measureWalWrites(node),
-                            new PeerMetrics(replica.self(), transport, timed));
+                            new PeerMetrics(replica.self(), transport, timed),
+                            new StoreMetrics(database));
             return new MemberServer(
                     config,
+                    store,
+                    data.storage().isLost(),
                     node,
                     replica,
                     data.bootGuard(),
@@ -195,7 +224,7 @@ public final class MemberServer implements AutoCloseable {
     private static StoreEventLog events(
             ServerConfig config,
             Opening.Recovered storage,
-            Database database,
+            DurableDatabase database,
             MemberAttributes attributes) {
         return new StoreEventLog(
                 database::store,
@@ -207,7 +236,7 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static ServerStateMachine machine(
-            Database database,
+            DurableDatabase database,
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
@@ -224,7 +253,7 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static Services.AuthSettings users(
-            ServerConfig config, Database database, AuthTokens tokens) {
+            ServerConfig config, DurableDatabase database, AuthTokens tokens) {
         return new Services.AuthSettings(
                 database::auth,
                 tokens,
@@ -252,7 +281,7 @@ public final class MemberServer implements AutoCloseable {
     private static Replica replica(
             ServerConfig config,
             Node<Result> node,
-            Database database,
+            DurableDatabase database,
             MemberView memberView,
             BiPredicate<ServerId, Long> connected,
             ServerCounters counters,
@@ -333,7 +362,8 @@ public final class MemberServer implements AutoCloseable {
             LeaseRenewalBatcher leaseRenewals,
             Services.AuthSettings users,
             DurationHistogram walWriteLatency,
-            PeerMetrics peers)
+            PeerMetrics peers,
+            StoreMetrics store)
             throws StartupException {
         Limits limits = new Limits(config.quotaBytes(), config.txnOpsMax());
         AdmissionController admission =
@@ -363,6 +393,7 @@ public final class MemberServer implements AutoCloseable {
                                 replica.counters()::write,
                                 watchDispatcher::write,
                                 peers::write,
+                                store::write,
                                 new CertificateMetrics(config.security())::write,
                                 services.callCounter()::write));
         return ClientFrontend.start(
@@ -419,6 +450,20 @@ public final class MemberServer implements AutoCloseable {
         return outcome.join() instanceof Outcome.Applied;
     }
 
+    /** Whether the configuration has a voter besides this member. */
+    boolean hasOtherVoters() {
+        return node.members().voters().stream().anyMatch(voter -> !voter.equals(replica.self()));
+    }
+
+    boolean knowsLeader() {
+        return replica.leader() != null;
+    }
+
+    /** Says which corrupt store a peer's snapshot must replace; null if the member awaits none. */
+    @Nullable String describeAwaitedStore() {
+        return snapshotLost ? store.describeSetAside() : null;
+    }
+
     /** The bound addresses of the client URLs, in the order in which they were bound. */
     public List<InetSocketAddress> addresses() {
         return frontend.addresses();
@@ -443,7 +488,9 @@ public final class MemberServer implements AutoCloseable {
         versionLog.close();
         try (node) {
             frontend.close();
+            store.closeIfDiskFull();
         } finally {
+            store.close();
             LOG.log(Level.INFO, "stopped");
             closed.countDown();
         }

@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.log.OsErrorAdvice;
@@ -88,7 +89,7 @@ public final class ProcessTerminator implements Stop {
         if (root instanceof OutOfMemoryError) {
             return "; give the JVM a larger heap (-Xmx) and restart the member";
         }
-        if (root instanceof IOException) {
+        if (root instanceof IOException || cause instanceof EngineException) {
             return "; check the disk and run \"jangada verify\" on the data directory before you"
                     + " restart the member";
         }

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.database.DurableDatabase;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
@@ -15,7 +16,9 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -26,7 +29,8 @@ import java.util.function.Supplier;
  *
  * <p>A starting member replays old logins. Until it has caught up, it therefore ages tokens by the
  * wall-clock time in their entries. After that it ignores this time, so the members' clocks may
- * differ freely.
+ * differ freely. Logins that the store on disk has already applied are not replayed, so each valid
+ * one is also {@linkplain #keepIn kept} as a record of the database.
  */
 public final class AuthTokens {
     /**
@@ -41,6 +45,7 @@ public final class AuthTokens {
 
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private static final int LENGTH = 16;
+    private static final String RECORD_PREFIX = "login/";
     private static final int TIME_OFFSET = 1 + LENGTH;
     private static final int USER_OFFSET = TIME_OFFSET + Long.BYTES;
 
@@ -86,6 +91,9 @@ public final class AuthTokens {
     private volatile long lastLoginIndex;
 
     private volatile boolean caughtUp;
+
+    /** Stores or, for null, deletes a login entry by its record's name. Apply thread only. */
+    private BiConsumer<String, @Nullable Bytes> records = (_, _) -> {};
 
     /** The users and roles that all tokens were last checked against. */
     private AuthStore.State lastCheckedState = AuthStore.State.INITIAL;
@@ -146,18 +154,50 @@ public final class AuthTokens {
     /** Applies a login entry, which makes its token valid on this member. */
     public void applyLogin(Bytes login, long index) {
         long now = clock.getAsLong();
-        tokensByIndex.values().removeIf(stored -> now - stored.lastUsedNanos > ttlNanos);
-        if (login.at(0) == LOGIN_TAG) {
-            String user = login.slice(USER_OFFSET, login.size()).text();
-            AuthStore.User account = auth.get().state().users().get(user);
-            if (account != null && auth.get().isEnabled()) {
-                String token = token(login, index);
-                tokensByIndex.put(
-                        indexSuffix(token),
-                        new SimpleToken(token, user, account.hash(), now - ageNanos(login)));
-            }
+        dropIf(stored -> now - stored.lastUsedNanos > ttlNanos);
+        if (login.at(0) == LOGIN_TAG && add(login, index, now)) {
+            records.accept(RECORD_PREFIX + index, login);
         }
         lastLoginIndex = index;
+    }
+
+    private boolean add(Bytes login, long index, long now) {
+        String user = login.slice(USER_OFFSET, login.size()).text();
+        AuthStore.User account = auth.get().state().users().get(user);
+        if (account == null || !auth.get().isEnabled()) {
+            return false;
+        }
+        String token = token(login, index);
+        tokensByIndex.put(
+                indexSuffix(token),
+                new SimpleToken(token, user, account.hash(), now - ageNanos(login)));
+        return true;
+    }
+
+    private void dropIf(Predicate<SimpleToken> invalid) {
+        tokensByIndex.forEach((index, stored) -> {
+            if (invalid.test(stored)) {
+                tokensByIndex.remove(index);
+                records.accept(RECORD_PREFIX + index, null);
+            }
+        });
+    }
+
+    /**
+     * Loads the logins from the records of a database that was just opened, and keeps later ones
+     * there. A record is deleted atomically with the command that invalidates its token.
+     */
+    void keepIn(DurableDatabase database) {
+        long now = clock.getAsLong();
+        database.records()
+                .forEach((name, login) -> {
+                    if (name.startsWith(RECORD_PREFIX)) {
+                        long index = Long.parseLong(name.substring(RECORD_PREFIX.length()));
+                        boolean _ = add(login, index, now);
+                        lastLoginIndex = Math.max(lastLoginIndex, index);
+                    }
+                });
+        records = database::setRecord;
     }
 
     /** Returns the age of a replayed login, or 0 once this member has caught up. */
@@ -183,7 +223,7 @@ public final class AuthTokens {
         AuthStore.State state = auth.get().state();
         if (state != lastCheckedState) {
             lastCheckedState = state;
-            tokensByIndex.values().removeIf(stored -> !state.enabled() || !stored.isValidIn(state));
+            dropIf(stored -> !state.enabled() || !stored.isValidIn(state));
         }
     }
 

@@ -1,14 +1,14 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.Commands;
-import io.jangada.database.Database;
 import io.jangada.database.DatabaseResultCodec;
+import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 
@@ -20,12 +20,14 @@ import java.util.function.LongSupplier;
 
 /**
  * The server's replicated state machine: the database, the members' published attributes and the
- * login tokens.
+ * login tokens. Attributes and tokens are stored as records of the database, atomically with it.
  */
-public final class ServerStateMachine implements StateMachine<Result> {
+public final class ServerStateMachine implements DurableStateMachine<Result> {
     private static final Result EMPTY_RESULT = new Result.RangeResult(0, List.of(), false, 0);
 
-    private final Database database;
+    private static final String ATTRIBUTES_RECORD = "attributes";
+
+    private final DurableDatabase database;
     private final MemberAttributes attributes;
     private final AuthTokens tokens;
     private final ServerCounters counters;
@@ -46,11 +48,12 @@ public final class ServerStateMachine implements StateMachine<Result> {
     private final WriteBudgets budgets = WriteBudgets.ofHeap();
 
     /**
+     * @param database a database that is already open
      * @param onBatchApplied runs after each batch of commands is visible in the store
      * @param lingerNanos supplies the desired delay between two batches, in nanoseconds
      */
     public ServerStateMachine(
-            Database database,
+            DurableDatabase database,
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
@@ -68,7 +71,7 @@ public final class ServerStateMachine implements StateMachine<Result> {
 
     /** Creates a state machine that reports what it applies to {@code listener}. */
     public ServerStateMachine(
-            Database database,
+            DurableDatabase database,
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
@@ -82,6 +85,49 @@ public final class ServerStateMachine implements StateMachine<Result> {
         this.counters = counters;
         this.onBatchApplied = onBatchApplied;
         this.lingerNanos = lingerNanos;
+        attributes.restore(database.records().getOrDefault(ATTRIBUTES_RECORD, Bytes.EMPTY));
+        tokens.keepIn(database);
+    }
+
+    /** Returns the database's position: recovery has opened it, before this object existed. */
+    @Override
+    public Position open() {
+        return database.position();
+    }
+
+    @Override
+    public void commit(Position position) {
+        database.commit(position);
+    }
+
+    @Override
+    public void flush() {
+        database.flush();
+    }
+
+    @Override
+    public long durableIndex() {
+        return database.durableIndex();
+    }
+
+    @Override
+    public boolean isDurable() {
+        return database.isDurable();
+    }
+
+    @Override
+    public void saveResult(long index, Bytes result) {
+        database.saveResult(index, result);
+    }
+
+    @Override
+    public @Nullable Bytes savedResult(long index) {
+        return database.savedResult(index);
+    }
+
+    @Override
+    public void discardResults(long index) {
+        database.discardResults(index);
     }
 
     /**
@@ -128,6 +174,7 @@ public final class ServerStateMachine implements StateMachine<Result> {
     private void publish(long index, PublishAttributes update) {
         String before = attributes.name(update.member());
         attributes.publish(update);
+        database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
         if (!attributes.name(update.member()).equals(before)) {
             listener.memberNamed(index, update.member(), update.name());
         }
@@ -168,6 +215,11 @@ public final class ServerStateMachine implements StateMachine<Result> {
     }
 
     @Override
+    public Image snapshotForFollower() {
+        return Image.withHeader(attributes.encode(), database.snapshotForFollower());
+    }
+
+    @Override
     public long snapshotBytes() {
         return database.snapshotBytes();
     }
@@ -197,6 +249,28 @@ public final class ServerStateMachine implements StateMachine<Result> {
 
     @Override
     public Loader restorer() {
-        return Loader.withHeader(attributes::restore, database.restorer());
+        return restorer(database.restorer());
+    }
+
+    @Override
+    public Loader restorer(int clusterVersion) {
+        return restorer(database.restorer(clusterVersion));
+    }
+
+    private Loader restorer(Loader store) {
+        Loader whole = Loader.withHeader(attributes::restore, store);
+        return new Loader() {
+            @Override
+            public void take(Bytes piece) {
+                whole.take(piece);
+            }
+
+            @Override
+            public void end() {
+                whole.end();
+                database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
+                tokens.dropInvalidated();
+            }
+        };
     }
 }

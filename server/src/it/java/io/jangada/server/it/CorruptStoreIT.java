@@ -1,0 +1,200 @@
+package io.jangada.server.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.client.Client;
+import io.jangada.server.SessionCalls;
+import io.jangada.server.StoreFiles;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Damages the storage engine of member processes, with and without peers that can replace it. */
+@Tag("long")
+final class CorruptStoreIT {
+    private static final int VALUES = 40;
+    private static final int VICTIM = 2;
+
+    @RegisterExtension
+    final EndToEndCluster cluster =
+            EndToEndCluster.of(
+                    "--heartbeat-interval=30",
+                    "--election-timeout=300",
+                    "--snapshot-count=20",
+                    "--snapshot-catchup-entries=0");
+
+    private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
+
+    /**
+     * The victim gets its store from a peer, so its log lacks the data and its caches are empty.
+     */
+    @BeforeEach
+    void start() throws IOException {
+        cluster.startAll();
+        awaitOnDisk(0);
+        awaitOnDisk(1);
+        stop(VICTIM);
+        cluster.awaitLeader(0, 1);
+        RandomValues.write(client, VALUES);
+        compactLogs();
+        cluster.start(VICTIM);
+        cluster.awaitServing(VICTIM);
+        assertThat(metric(VICTIM, "jangada_snapshots_restored_total")).isPositive();
+    }
+
+    @AfterEach
+    void shutDown() throws IOException {
+        cluster.shutDown();
+    }
+
+    @Test
+    void memberIsRebuiltFromItsPeersAndStopsOnceItIsAlone() throws IOException {
+        awaitCheckpoint();
+        String file = StoreFiles.corruptValues(cluster.data(VICTIM));
+        readUntilItFails();
+
+        awaitRebuild(1);
+        assertThat(metric(VICTIM, "jangada_snapshots_restored_total")).isPositive();
+        assertThat(cluster.member(VICTIM).log()).contains(file);
+        assertThat(cluster.data(VICTIM).resolve("store/corrupt").resolve(file)).exists();
+        RandomValues.check(cluster.client(VICTIM), VALUES);
+
+        stop(VICTIM);
+        StoreFiles.delete(cluster.data(VICTIM));
+        compactLogs();
+        cluster.start(VICTIM);
+        cluster.awaitServing(VICTIM);
+        RandomValues.check(cluster.client(VICTIM), VALUES);
+
+        cluster.kill(0, 1);
+        stop(VICTIM);
+        List<String> forced = new ArrayList<>(cluster.command(VICTIM, cluster.data(VICTIM)));
+        forced.add("--force-new-cluster");
+        cluster.start(VICTIM, forced);
+        cluster.awaitServing(VICTIM);
+        file = StoreFiles.corruptValues(cluster.data(VICTIM));
+        readUntilItFails();
+
+        assertStopsWith(file, "no other member can replace it");
+        assertThat(StoreFiles.largestTable(cluster.data(VICTIM))).hasFileName(file);
+    }
+
+    @Test
+    @Tag("slow")
+    void memberStopsAtTheFourthCorruptionWithinAnHour() throws IOException {
+        for (int rebuilds = 1; rebuilds <= 3; rebuilds++) {
+            String _ = StoreFiles.corruptValues(cluster.data(VICTIM));
+            readUntilItFails();
+            awaitRebuild(rebuilds);
+        }
+        String file = StoreFiles.corruptValues(cluster.data(VICTIM));
+        readUntilItFails();
+
+        assertStopsWith(file, "corrupt again after 3 rebuilds");
+    }
+
+    @Test
+    @Tag("slow")
+    void memberStopsIfNoPeerCanSendAStoreAndIsRebuiltOnceOneCan() throws IOException {
+        awaitCheckpoint();
+        cluster.kill(0, 1);
+        stop(VICTIM);
+        Path table = StoreFiles.largestTable(cluster.data(VICTIM));
+        Files.delete(table);
+
+        cluster.start(VICTIM);
+        assertStopsWith(table.getFileName().toString(), "there was no leader to send another");
+
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            cluster.start(member);
+        }
+        cluster.awaitServing(VICTIM);
+        RandomValues.check(cluster.client(VICTIM), VALUES);
+    }
+
+    /** Reads all values without retries, which must end with UNAVAILABLE. */
+    private void readUntilItFails() {
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(cluster.endpoint(VICTIM)).usePlaintext().build();
+        RangeRequest all =
+                RangeRequest.newBuilder()
+                        .setKey(SessionCalls.text("random/"))
+                        .setRangeEnd(SessionCalls.text("random0"))
+                        .setSerializable(true)
+                        .build();
+        try {
+            assertThatThrownBy(() -> SessionCalls.kv(channel).range(all))
+                    .hasMessageStartingWith("UNAVAILABLE");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private void awaitRebuild(int count) {
+        Await.until(
+                "rebuild " + count,
+                () -> cluster.member(VICTIM).log().split("; moved it to ", -1).length > count);
+        cluster.awaitServing(VICTIM);
+    }
+
+    private void assertStopsWith(String file, String reason) {
+        assertThat(cluster.member(VICTIM).awaitExit()).isEqualTo(JangadaCommand.HALTED);
+        assertThat(cluster.member(VICTIM).log().lines().toList().getLast()).contains(file, reason);
+    }
+
+    /** Writes until the other members' logs no longer reach back to now. */
+    private void compactLogs() {
+        long raftIndex = client.status(cluster.endpoint(cluster.awaitLeader(0, 1))).raftIndex();
+        for (int member : EndToEndCluster.others(VICTIM)) {
+            Await.until(
+                    "m" + member + " compacts its log",
+                    () -> {
+                        client.put("filler", "");
+                        return metric(member, "jangada_log_first_index") > raftIndex + 1;
+                    });
+        }
+    }
+
+    /** While the victim has its download, it can restore that again and needs no peer. */
+    private void awaitCheckpoint() {
+        long downloaded = metric(VICTIM, "jangada_snapshot_index");
+        Await.until(
+                "the victim replaces its download by a checkpoint",
+                () -> {
+                    client.put("filler", "");
+                    return metric(VICTIM, "jangada_snapshot_index") > downloaded && !hasDownload();
+                });
+    }
+
+    private boolean hasDownload() {
+        String[] names = cluster.data(VICTIM).resolve("member").toFile().list();
+        return Stream.of(names).anyMatch(name -> name.startsWith("snapshot-"));
+    }
+
+    private void awaitOnDisk(int member) {
+        Await.until("the store is on disk", () -> metric(member, "jangada_store_on_disk") == 1);
+    }
+
+    private void stop(int member) {
+        cluster.member(member).signal("TERM");
+        assertThat(cluster.member(member).awaitExit()).isZero();
+    }
+
+    private long metric(int member, String name) {
+        return MetricsScraper.read(cluster.endpoint(member), name);
+    }
+}

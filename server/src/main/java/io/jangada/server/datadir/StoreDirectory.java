@@ -1,0 +1,253 @@
+package io.jangada.server.datadir;
+
+import io.jangada.database.DurableDatabase;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Recovery;
+import io.jangada.raft.Bytes;
+import io.jangada.rocksdb.RocksDbDirectory;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.memory.MemoryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The subdirectory {@code store} of a data directory, and the database in it. It opens the engine
+ * for recovery, refuses another member's, and sets a corrupt one aside.
+ */
+public final class StoreDirectory implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(StoreDirectory.class.getName());
+
+    /** Where {@link RocksDbDirectory#setAside} puts an engine. */
+    private static final String SET_ASIDE = "corrupt";
+
+    private static final String CORRUPT = "the store is corrupt: ";
+
+    private final ServerConfig config;
+    private final Path path;
+    private final RocksDbDirectory engines;
+    private final DurableDatabase database;
+
+    /** The corruption of the active engine, from this start or the previous run; or null. */
+    private @Nullable EngineException corruption;
+
+    private @Nullable FileStore fileStore;
+
+    /** Carries a refusal through recovery, which allows no checked exception. */
+    static final class Refusal extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final StartupException reason;
+
+        Refusal(StartupException reason) {
+            super(reason.userMessage(), null, false, false);
+            this.reason = reason;
+        }
+    }
+
+    /**
+     * Touches no file yet.
+     *
+     * @param corruption what the previous run in this process met in the engine, or null
+     */
+    public StoreDirectory(ServerConfig config, @Nullable EngineException corruption) {
+        MemoryBudget budget = MemoryBudget.current();
+        this.config = config;
+        this.corruption = corruption;
+        this.path = config.dataDir().resolve(DataDirectory.STORE);
+        this.engines = RocksDbDirectory.of(path, budget.engineBytes());
+        this.database =
+                new DurableDatabase(
+                        engines,
+                        budget.storeCacheBytes(),
+                        this::usableBytes,
+                        new ConversionLog(path));
+    }
+
+    /** Starts to load the engine's native library on another thread. */
+    public static void preloadLibrary() {
+        Thread.ofPlatform()
+                .daemon()
+                .name("jangada-store-load")
+                .start(() -> {
+                    try {
+                        RocksDbDirectory.loadLibrary();
+                    } catch (EngineException _) {
+                        // The start reports it, if the member needs the library.
+                    }
+                });
+    }
+
+    public DurableDatabase database() {
+        return database;
+    }
+
+    private long usableBytes() {
+        try {
+            if (fileStore == null) {
+                // The store may be a mount point or a link to another disk.
+                fileStore = Files.getFileStore(Files.exists(path) ? path : config.dataDir());
+            }
+            return fileStore.getUsableSpace();
+        } catch (IOException _) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /**
+     * Opens the engine, once recovery has locked the data directory. A corrupt engine counts as
+     * none, and stays in place until {@link #completeOpen}.
+     *
+     * @param replaceable whether a corrupt engine may be left for later, or must end the start
+     * @throws Refusal if the member must not start
+     */
+    Position open(Disk member, boolean replaceable) {
+        try {
+            Position position = corruption == null ? openEngine() : Position.NONE;
+            if (corruption != null && !replaceable) {
+                throw new StartupException(describeIrreparable(corruption));
+            }
+            StoreOwner.check(
+                    path, database.records().get(StoreOwner.RECORD), Recovery.readIdentity(member));
+            return position;
+        } catch (IOException unreadable) {
+            throw new Refusal(
+                    new StartupException(
+                            "data directory " + config.dataDir() + " cannot be used", unreadable));
+        } catch (StartupException refused) {
+            throw new Refusal(refused);
+        }
+    }
+
+    private Position openEngine() throws StartupException {
+        try {
+            if (RocksDbDirectory.hasActiveEngine(path)) {
+                requireLibrary("run this member on a platform that RocksDB supports");
+            } else if (config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
+                // The member would otherwise let the cluster version rise, and then stop.
+                requireLibrary(
+                        "on a platform that RocksDB does not support, start the member with"
+                                + " --max-cluster-version 1, which keeps the store in memory");
+            }
+            return database.open();
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw new StartupException("the store in " + path + " cannot be opened", failure);
+            }
+            corruption = failure;
+            return Position.NONE;
+        }
+    }
+
+    private static void requireLibrary(String otherwise) throws StartupException {
+        try {
+            RocksDbDirectory.loadLibrary();
+        } catch (EngineException missing) {
+            throw new StartupException(
+                    ExceptionMessages.withoutClassNames(String.valueOf(missing.getMessage()))
+                            + "; the library is loaded from java.library.path, or else unpacked"
+                            + " into java.io.tmpdir, which must be writable and not mounted noexec;"
+                            + " "
+                            + otherwise);
+        }
+    }
+
+    /** Adds what is known about the store to the reason why recovery has refused. */
+    String explainRefusal(String reason) {
+        if (!reason.contains("state machine")) {
+            return reason;
+        }
+        if (corruption != null) {
+            return describeIrreparable(corruption);
+        }
+        return reason
+                + " (the state machine's data is "
+                + path
+                + (database.isDurable() ? ")" : ", which is missing or empty)");
+    }
+
+    /**
+     * Sets a corrupt engine aside if peers can replace it, and marks the store as this member's.
+     */
+    void completeOpen(Identity identity, boolean hasPeers) throws StartupException {
+        EngineException found = corruption;
+        if (found != null) {
+            if (!hasPeers) {
+                throw new StartupException(describeIrreparable(found));
+            }
+            try {
+                String place = engines.setAside();
+                engines.close();
+                Position _ = database.open();
+                LOG.log(
+                        Level.WARNING,
+                        describe(found)
+                                + "; moved it to "
+                                + place
+                                + ", and rebuilding it from the log and the other members");
+            } catch (EngineException failure) {
+                throw new StartupException(
+                        describe(found) + ", and it cannot be set aside", failure);
+            }
+        }
+        Bytes owner = StoreOwner.encode(identity);
+        database.setRecord(StoreOwner.RECORD, owner);
+    }
+
+    /** Says that the store is corrupt, and names the file or else the directory. */
+    public String describe(EngineException corruption) {
+        String message = String.valueOf(corruption.getMessage());
+        return (message.startsWith(CORRUPT) ? "" : CORRUPT)
+                + message
+                + (message.contains(path.toString()) ? "" : " (in " + path + ")");
+    }
+
+    /** The last line of a member whose store is corrupt and that has no other voter. */
+    public String describeIrreparable(EngineException corruption) {
+        return describe(corruption)
+                + "; no other member can replace it, so it was left in place; restore a backup"
+                + " into a new data directory";
+    }
+
+    /**
+     * Says why the member has no store, if that is because a corrupt one was set aside; else null.
+     * Any thread may call this after the start.
+     */
+    public @Nullable String describeSetAside() {
+        Path place = path.resolve(SET_ASIDE);
+        if (database.isDurable() || !Files.exists(place)) {
+            return null;
+        }
+        return (corruption == null ? "the store was corrupt" : describe(corruption))
+                + "; it was moved to "
+                + place;
+    }
+
+    /**
+     * Lets the apply thread end if it waits for disk space, by closing the engine under it. Call
+     * this before closing the node.
+     */
+    public void closeIfDiskFull() {
+        StorageEngine engine = database.store().engine();
+        if (engine != null && engine.isDiskFull()) {
+            database.close();
+        }
+    }
+
+    /** Closes the engine. The node has flushed it, if it stopped cleanly. */
+    @Override
+    public void close() {
+        database.close();
+    }
+}

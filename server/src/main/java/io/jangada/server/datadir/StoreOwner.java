@@ -1,0 +1,58 @@
+package io.jangada.server.datadir;
+
+import io.jangada.node.storage.Identity;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.server.config.StartupException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/**
+ * The record in a store that names its data directory: cluster ID, member ID and incarnation, eight
+ * big-endian bytes each. The last two decide. The cluster ID only explains a refusal, because
+ * {@code --force-new-cluster} changes it.
+ */
+final class StoreOwner {
+    static final String RECORD = "owner";
+
+    private static final int BYTES = 3 * Long.BYTES;
+
+    private StoreOwner() {}
+
+    static Bytes encode(Identity identity) {
+        return Bytes.owned(
+                ByteBuffer.allocate(BYTES)
+                        .putLong(identity.clusterId())
+                        .putLong(identity.memberId().value())
+                        .putLong(identity.incarnation())
+                        .array());
+    }
+
+    /** Throws unless the store has no owner yet, or belongs to {@code identity}. */
+    static void check(Path store, @Nullable Bytes record, Identity identity)
+            throws StartupException {
+        if (record == null) {
+            return;
+        }
+        ByteBuffer fields = record.buffer();
+        long cluster = fields.getLong();
+        ServerId member = new ServerId(fields.getLong());
+        if (member.equals(identity.memberId()) && fields.getLong() == identity.incarnation()) {
+            return;
+        }
+        String owner;
+        if (cluster != identity.clusterId()) {
+            owner = "cluster %x, not %x".formatted(cluster, identity.clusterId());
+        } else if (!member.equals(identity.memberId())) {
+            owner = "member %s, not %s".formatted(member, identity.memberId());
+        } else {
+            owner = "another data directory of member " + member;
+        }
+        throw new StartupException(
+                "the store in %s belongs to %s; put this member's own store back, or move that one away"
+                        .formatted(store, owner));
+    }
+}

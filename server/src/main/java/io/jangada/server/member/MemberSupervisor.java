@@ -1,0 +1,189 @@
+package io.jangada.server.member;
+
+import io.jangada.kv.engine.EngineException;
+import io.jangada.node.Stop;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.StoreDirectory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs a member, and restarts it in the same process when its store turns out to be corrupt, so
+ * that its peers rebuild the store. Every other failure goes to the given {@link Stop}.
+ */
+public final class MemberSupervisor implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(MemberSupervisor.class.getName());
+
+    /** A disk that keeps corrupting data needs an operator, not another copy from a peer. */
+    static final int REBUILDS_PER_HOUR_MAX = 3;
+
+    /** How long a member whose store was set aside waits without a leader, in election timeouts. */
+    private static final int LEADERLESS_TIMEOUTS_MAX = 60;
+
+    private static final int CAUSES_MAX = 16;
+
+    private final ServerConfig config;
+    private final Stop stop;
+
+    // All guarded by this.
+    private final ArrayDeque<Long> rebuildNanos = new ArrayDeque<>();
+    private Run run;
+    private boolean closed;
+
+    /** One life of the member, which receives that life's failure. */
+    private final class Run implements Stop {
+        final StoreDirectory store;
+        final CompletableFuture<MemberServer> member = new CompletableFuture<>();
+
+        /** Set before the member is closed for a rebuild. */
+        volatile @Nullable EngineException corruption;
+
+        Run(StoreDirectory store) {
+            this.store = store;
+        }
+
+        @Override
+        public void fatal(String reason, @Nullable Throwable cause) {
+            EngineException found = findCorruption(cause);
+            if (found == null) {
+                stop.fatal(reason, cause);
+            } else {
+                // Closing joins the thread that reports the failure.
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("jangada-store-rebuild")
+                        .start(() -> onCorruption(this, found));
+            }
+        }
+
+        @Override
+        public void removed(String reason) {
+            stop.removed(reason);
+        }
+    }
+
+    private MemberSupervisor(ServerConfig config, Stop stop) throws StartupException {
+        this.config = config;
+        this.stop = stop;
+        this.run = startRun(null);
+    }
+
+    /** Starts the member, as {@link MemberServer#start} does. */
+    public static MemberSupervisor start(ServerConfig config, Stop stop) throws StartupException {
+        return new MemberSupervisor(config, stop);
+    }
+
+    private Run startRun(@Nullable EngineException corruption) throws StartupException {
+        Run started = new Run(new StoreDirectory(config, corruption));
+        started.member.complete(MemberServer.start(config, started, started.store));
+        return started;
+    }
+
+    /** Returns the corruption of a store among the causes of {@code thrown}, or null. */
+    private static @Nullable EngineException findCorruption(@Nullable Throwable thrown) {
+        Throwable cause = thrown;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof EngineException engine && engine.isCorruption()) {
+                return engine;
+            }
+            cause = cause.getCause();
+        }
+        return null;
+    }
+
+    private void onCorruption(Run failed, EngineException corruption) {
+        MemberServer member = failed.member.join();
+        if (!member.hasOtherVoters()) {
+            stop.fatal(failed.store.describeIrreparable(corruption), null);
+        } else if (!tryCountRebuild()) {
+            stop.fatal(
+                    "%s; it is corrupt again after %d rebuilds within an hour, so it was left in place; check the disk and the memory, and replace the member"
+                            .formatted(failed.store.describe(corruption), REBUILDS_PER_HOUR_MAX),
+                    null);
+        } else {
+            LOG.log(
+                    Level.ERROR,
+                    failed.store.describe(corruption) + "; restarting the member to replace it");
+            failed.corruption = corruption;
+            member.close();
+        }
+    }
+
+    private synchronized boolean tryCountRebuild() {
+        long now = System.nanoTime();
+        rebuildNanos.removeIf(then -> now - then > TimeUnit.HOURS.toNanos(1));
+        return rebuildNanos.size() < REBUILDS_PER_HOUR_MAX && rebuildNanos.add(now);
+    }
+
+    /** The running member, which a rebuild replaces. */
+    public synchronized MemberServer member() {
+        return run.member.join();
+    }
+
+    /**
+     * Returns when {@link #close} has stopped the member.
+     *
+     * @param progress receives each "not ready" log line
+     * @param onReady runs whenever the member has become ready to serve clients
+     * @throws StartupException if the member cannot be started again
+     */
+    public void run(Consumer<String> progress, Runnable onReady)
+            throws StartupException, InterruptedException {
+        do {
+            MemberServer member = member();
+            if (member.awaitReady(progress.andThen(new LeaderlessCheck(member)))) {
+                onReady.run();
+            }
+            member.awaitClosed();
+        } while (restartIfCorrupt());
+    }
+
+    private synchronized boolean restartIfCorrupt() throws StartupException {
+        EngineException corruption = run.corruption;
+        if (closed || corruption == null) {
+            return false;
+        }
+        run = startRun(corruption);
+        return true;
+    }
+
+    /** Stops a member that needs a peer's snapshot when no peer seems able to send one. */
+    private final class LeaderlessCheck implements Consumer<String> {
+        private final MemberServer member;
+        private long leaderSeenNanos = System.nanoTime();
+
+        LeaderlessCheck(MemberServer member) {
+            this.member = member;
+        }
+
+        @Override
+        public void accept(String notReady) {
+            String setAside = member.describeAwaitedStore();
+            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderSeenNanos);
+            if (setAside == null || member.knowsLeader()) {
+                leaderSeenNanos = System.nanoTime();
+            } else if (waitedMillis >= (long) LEADERLESS_TIMEOUTS_MAX * config.electionMillis()) {
+                stop.fatal(
+                        "%s; for %d s there was no leader to send another; start this member again once a majority of intact members runs, or recover the cluster from an intact member or a backup"
+                                .formatted(setAside, waitedMillis / 1000),
+                        null);
+            }
+        }
+    }
+
+    /** Stops the member for good; see {@link MemberServer#close}. Any thread may call this. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        member().close();
+    }
+}

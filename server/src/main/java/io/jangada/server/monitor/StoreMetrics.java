@@ -1,0 +1,31 @@
+package io.jangada.server.monitor;
+
+import io.jangada.database.DurableDatabase;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.server.metrics.PrometheusWriter;
+
+/** The metrics of the storage engine. */
+public final class StoreMetrics {
+    private final DurableDatabase database;
+
+    public StoreMetrics(DurableDatabase database) {
+        this.database = database;
+    }
+
+    public void write(PrometheusWriter out) {
+        StorageEngine engine = database.store().engine();
+        out.gauge(
+                "jangada_store_on_disk",
+                "Whether this member keeps its store on disk (1) or still in memory (0).",
+                engine == null ? 0 : 1);
+        out.gauge(
+                "jangada_store_disk_size_in_bytes",
+                "Size of the files of this member's storage engine, in bytes.",
+                engine == null ? 0 : engine.diskBytes());
+        out.gauge(
+                "jangada_store_durable_index",
+                "Index of the last log entry that this member's storage engine is known to have"
+                        + " flushed.",
+                database.lastDurableIndex());
+    }
+}
