@@ -84,7 +84,7 @@ final class EngineAssembly implements Assembly.Target {
             RecordCursor.Entry first = changes.peek();
             if (first != null) {
                 revisions.accept(records.position(first.key()).revision());
-            } else if (current > firstLoggedRevision) {
+            } else if (current != firstLoggedRevision) {
                 break;
             }
             summarize(current, changes);

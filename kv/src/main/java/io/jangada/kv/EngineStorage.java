@@ -14,19 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Keeps versions in a {@link StorageEngine}. Commands write to a buffer, which goes to the engine
  * with the next commit record, or without one if it is full. Opening undoes the latter.
  */
 final class EngineStorage implements VersionStorage {
-
-    /** Reclaiming space may rewrite all data, so it waits for this much garbage... */
-    static final long RECLAIM_BYTES_MIN = 4 << 20;
-
-    /** ...and for one byte of garbage to this many that remain. */
-    static final int LIVE_BYTES_PER_RECLAIMED = 4;
 
     private final StorageEngine engine;
     private final EngineMemory memory;
@@ -41,6 +34,7 @@ final class EngineStorage implements VersionStorage {
     private final EngineVersionReader reader;
     private final EngineVersionReader cachedReader;
     private final EngineGarbageCollector collector;
+    private final SpaceReclaimer reclaimer;
 
     /** Whether a read-only store has found writes that it could not undo. */
     private final boolean hasUncommittedRecords;
@@ -61,8 +55,6 @@ final class EngineStorage implements VersionStorage {
     private boolean writing;
 
     private boolean awaitsCommit;
-    private @Nullable CompletableFuture<Void> reclaiming;
-    private long reclaimingBytes;
 
     static Store open(StorageEngine engine, long cacheBytes, boolean writable) {
         EngineStorage storage = new EngineStorage(engine, new EngineMemory(cacheBytes), writable);
@@ -93,6 +85,7 @@ final class EngineStorage implements VersionStorage {
                         buffer,
                         cache,
                         corruption.input(progress, "the garbage collection record"));
+        reclaimer = new SpaceReclaimer(engine, buffer, collector);
         committed = commit.state();
         completedRevision = committed.revision();
         nextId = commit.nextId();
@@ -289,7 +282,7 @@ final class EngineStorage implements VersionStorage {
         writing = false;
         committed = state;
         awaitsCommit = false;
-        reclaimSpace();
+        reclaimer.poll(committed);
     }
 
     private void setMetadata(byte[] key, byte @Nullable [] value) {
@@ -321,31 +314,8 @@ final class EngineStorage implements VersionStorage {
             }
         }
         if (!awaitsCommit) {
-            reclaimSpace();
+            reclaimer.poll(committed);
         }
         return more;
-    }
-
-    /**
-     * Starts to reclaim space once enough was freed. The count is lowered only when the engine has
-     * finished, so a restart before that starts again.
-     */
-    private void reclaimSpace() {
-        if (reclaiming != null) {
-            if (!reclaiming.isDone() || reclaiming.isCompletedExceptionally()) {
-                return; // the engine reports its own failure
-            }
-            reclaiming = null;
-            collector.reclaimed(reclaimingBytes);
-            buffer.write();
-            var unused = engine.flush();
-        }
-        long enough =
-                Math.max(RECLAIM_BYTES_MIN, committed.totals().bytes() / LIVE_BYTES_PER_RECLAIMED);
-        if (collector.freedBytes() >= enough
-                && !collector.hasGarbage(committed.compactRevision())) {
-            reclaimingBytes = collector.freedBytes();
-            reclaiming = engine.reclaimSpace();
-        }
     }
 }

@@ -1,10 +1,12 @@
 package io.jangada.kv;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * A stable merge sort of items that are loaded on demand. A merge holds one item of each of its
@@ -12,12 +14,19 @@ import java.util.function.IntUnaryOperator;
  */
 final class ExternalSort<T> {
 
+    /** Sorted positions of {@link #items}, from {@code start} up to {@code end}. */
+    private record Run(int start, int end, int largestItemBytes) {}
+
     private record Head<T>(T item, int position, int end) {}
 
     private final IntFunction<T> load;
     private final Comparator<Head<T>> order;
+    private final int[] items;
+    private final long bytesMax;
 
-    private ExternalSort(IntFunction<T> load, Comparator<? super T> itemOrder) {
+    private ExternalSort(IntFunction<T> load, Comparator<? super T> itemOrder, int count, long bytesMax) {
+        this.items = IntStream.range(0, count).toArray();
+        this.bytesMax = bytesMax;
         this.load = load;
         this.order =
                 Comparator.<Head<T>, T>comparing(Head::item, itemOrder)
@@ -36,53 +45,53 @@ final class ExternalSort<T> {
             Comparator<? super T> order,
             IntUnaryOperator bytes,
             long bytesMax) {
-        ExternalSort<T> sort = new ExternalSort<>(load, order);
-        int[] items = new int[count];
-        int[] merged = new int[count];
-        int[] runEnds = new int[count];
-        int[] runBytes = new int[count]; // of the largest item in each run
-        Arrays.setAll(items, item -> item);
-        Arrays.setAll(runEnds, item -> item + 1);
-        Arrays.setAll(runBytes, bytes);
-        for (int runs = count; runs > 1; ) {
-            int mergedRuns = 0;
-            int start = 0;
-            for (int first = 0; first < runs; mergedRuns++) {
-                int end = first;
-                int largest = 0;
-                for (long sum = 0;
-                        end < runs && (end < first + 2 || sum + runBytes[end] <= bytesMax);
-                        end++) {
-                    sum += runBytes[end];
-                    largest = Math.max(largest, runBytes[end]);
-                }
-                sort.merge(items, start, Arrays.copyOfRange(runEnds, first, end), merged);
-                start = runEnds[end - 1];
-                runEnds[mergedRuns] = start;
-                runBytes[mergedRuns] = largest;
-                first = end;
-            }
-            System.arraycopy(merged, 0, items, 0, count);
-            runs = mergedRuns;
+        ExternalSort<T> sort = new ExternalSort<>(load, order, count, bytesMax);
+        List<Run> runs = sort.mergeAll(count, item -> new Run(item, item + 1, bytes.applyAsInt(item)));
+        while (runs.size() > 1) {
+            runs = sort.mergeAll(runs.size(), runs::get);
         }
-        return items;
+        return sort.items;
     }
 
-    /** Merges consecutive runs of {@code items} into the same positions of {@code target}. */
-    private void merge(int[] items, int start, int[] runEnds, int[] target) {
-        PriorityQueue<Head<T>> heads = new PriorityQueue<>(runEnds.length, order);
-        int runStart = start;
-        for (int end : runEnds) {
-            heads.add(new Head<>(load.apply(items[runStart]), runStart, end));
-            runStart = end;
+    /** Merges each group of consecutive runs that fits the memory, and returns the longer runs. */
+    private List<Run> mergeAll(int count, IntFunction<Run> runs) {
+        List<Run> longer = new ArrayList<>();
+        List<Run> group = new ArrayList<>();
+        long groupBytes = 0;
+        for (int number = 0; number < count; number++) {
+            Run run = runs.apply(number);
+            if (group.size() >= 2 && groupBytes + run.largestItemBytes > bytesMax) {
+                longer.add(merge(group));
+                group.clear();
+                groupBytes = 0;
+            }
+            group.add(run);
+            groupBytes += run.largestItemBytes;
         }
-        for (int filled = start; !heads.isEmpty(); filled++) {
+        if (!group.isEmpty()) {
+            longer.add(merge(group));
+        }
+        return longer;
+    }
+
+    private Run merge(List<Run> group) {
+        PriorityQueue<Head<T>> heads = new PriorityQueue<>(group.size(), order);
+        int largest = 0;
+        for (Run run : group) {
+            heads.add(new Head<>(load.apply(items[run.start]), run.start, run.end));
+            largest = Math.max(largest, run.largestItemBytes);
+        }
+        Run all = new Run(group.getFirst().start, group.getLast().end, largest);
+        int[] merged = new int[all.end - all.start];
+        for (int filled = 0; filled < merged.length; filled++) {
             Head<T> first = heads.remove();
-            target[filled] = items[first.position];
+            merged[filled] = items[first.position];
             int next = first.position + 1;
             if (next < first.end) {
                 heads.add(new Head<>(load.apply(items[next]), next, first.end));
             }
         }
+        System.arraycopy(merged, 0, items, all.start, merged.length);
+        return all;
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The in-memory multi-version (MVCC) key-value store. It is deterministic, knows nothing of
+ * The multi-version (MVCC) key-value store, on the heap or on a storage engine. It is deterministic, knows nothing of
  * replication, reads no clock and starts no thread.
  *
  * <p>The data types are {@link Key}, {@link Value}, {@link KeyValue} and {@link Span} (a key

@@ -3,12 +3,34 @@ package io.jangada.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.engine.WriteBatch;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
 /** Tests that restoring rejects snapshot contents that no store could have produced. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class AssemblyTest {
+
+    @Parameter boolean onEngine;
+
+    private Assembly start(long revision, long compacted) {
+        return onEngine
+                ? Assembly.onEngine(new ObservedEngine(), 1 << 20, revision, compacted, false)
+                : new Assembly(revision, compacted, false);
+    }
+
+    private void commitAndCollectGarbage(Store store) {
+        if (onEngine) {
+            store.commit(new WriteBatch());
+        }
+        StoreFixtures.collectAllGarbage(store);
+    }
 
     private static KeyValue live(String key, long create, long mod, long version) {
         return new KeyValue(Key.of(key), create, mod, version, Value.of("v"), 0);
@@ -18,15 +40,15 @@ class AssemblyTest {
         return KeyValue.tombstone(Key.of(key), mod);
     }
 
-    private static Store assemble(long revision, long compacted, KeyValue... versions) {
-        Assembly assembly = new Assembly(revision, compacted, false);
+    private Store assemble(long revision, long compacted, KeyValue... versions) {
+        Assembly assembly = start(revision, compacted);
         for (KeyValue version : versions) {
             assembly.add(version);
         }
         return assembly.end();
     }
 
-    private static void assertRejected(
+    private void assertRejected(
             String why, long revision, long compacted, KeyValue... versions) {
         assertThatThrownBy(() -> assemble(revision, compacted, versions))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -42,11 +64,11 @@ class AssemblyTest {
         }
         Store store = assemble(5, 5, deletions);
         Result _ = store.apply(Put.of(Key.of("a"), Value.of("v")), Long.MAX_VALUE);
-        StoreFixtures.collectAllGarbage(store);
+        commitAndCollectGarbage(store);
         assertThat(store.compactRevision()).isEqualTo(5);
         assertThat(store.revision()).isEqualTo(6);
         Result _ = store.apply(new Compact(6), Long.MAX_VALUE);
-        StoreFixtures.collectAllGarbage(store);
+        commitAndCollectGarbage(store);
         assertThat(RetainedVersions.versions(store)).hasSize(1);
     }
 
@@ -112,8 +134,27 @@ class AssemblyTest {
         assertRejected("has no version", 3, -1, live("a", 2, 2, 1));
         assertRejected("has no version", 3, -1, live("a", 3, 3, 1));
         assertRejected("has no version", 1L << 60, -1, live("a", 2, 2, 1));
+        assertRejected("has no version", Long.MAX_VALUE, Long.MAX_VALUE);
         assertRejected("has no version", 4, 3, live("a", 2, 2, 1));
         assertThat(assemble(3, 2, live("a", 2, 2, 1), live("b", 3, 3, 1)).revision()).isEqualTo(3);
+    }
+
+    @Test
+    void rejectsEventOrderThatDoesNotFitItsRevision() {
+        assertOrderRejected("has 2 events, expected 3", 2, 1, 0);
+        assertOrderRejected("has 4 events, expected 3", 2, 1, 0, 2, 3);
+        assertOrderRejected("has 2 events, expected 0", 3, 1, 0);
+        assertOrderRejected("has 2 events, expected 0", -1, 1, 0);
+        assertOrderRejected("swaps two versions of one key", 2, 1, 0, 2);
+    }
+
+    private void assertOrderRejected(String why, long revision, Integer... ranks) {
+        Assembly assembly = start(2, -1);
+        List.of(live("a", 2, 2, 1), live("a", 2, 2, 2), live("b", 2, 2, 1)).forEach(assembly::add);
+        assembly.add(new EventOrder(revision, List.of(ranks)));
+        assertThatThrownBy(assembly::end)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(why);
     }
 
     @Test
@@ -127,13 +168,13 @@ class AssemblyTest {
         assertLeasesRejected("remaining time", new Lease(7, 1, 10, 11));
         assertLeasesRejected("remaining time", new Lease(7, 1, 10, -1));
         assertLeasesRejected("leases are out of order", lease, lease);
-        Assembly assembly = new Assembly(2, -1, false);
+        Assembly assembly = start(2, -1);
         assembly.add(live("a", 2, 2, 1));
         assertThatThrownBy(() -> assembly.add(lease)).hasMessageContaining("follows a key version");
     }
 
-    private static void assertLeasesRejected(String why, Lease... leases) {
-        Assembly assembly = new Assembly(1, -1, false);
+    private void assertLeasesRejected(String why, Lease... leases) {
+        Assembly assembly = start(1, -1);
         assembly.leaseGrants(1);
         assertThatThrownBy(() -> List.of(leases).forEach(assembly::add))
                 .isInstanceOf(IllegalArgumentException.class)

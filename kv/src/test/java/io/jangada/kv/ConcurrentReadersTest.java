@@ -7,8 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.WriteBatch;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +30,27 @@ import java.util.concurrent.Future;
 class ConcurrentReadersTest {
 
     private static final int KEYS = 8;
-    private static final long REVISIONS = 60_000;
 
-    private final Store store = new Store();
+    private Store store = new Store();
+    private long revisions = 60_000;
 
     @Test
     void readersSeeWholeRevisionsDuringWritesAndCompaction() throws Exception {
+        readWhileWriting();
+    }
+
+    /** The smaller cache evicts all the time, and its buffer is written within commands. */
+    @ParameterizedTest
+    @ValueSource(longs = {8_000, 1 << 20})
+    @Tag("long")
+    void readersOfAnEngineSeeWholeRevisions(long cacheBytes) throws Exception {
+        store = Store.open(new MemoryEngineDirectory().create(), cacheBytes);
+        revisions = 15_000;
+        readWhileWriting();
+        assertThat(store.failure()).isNull();
+    }
+
+    private void readWhileWriting() throws Exception {
         try (ExecutorService readers = Executors.newThreadPerTaskExecutor(Thread::new)) {
             List<Future<Long>> reads = new ArrayList<>();
             for (int reader = 0; reader < 3; reader++) {
@@ -45,8 +65,8 @@ class ConcurrentReadersTest {
     }
 
     private void write() {
-        for (long revision = 2; revision <= REVISIONS; revision++) {
-            Value value = Value.of("" + revision);
+        for (long revision = 2; revision <= revisions; revision++) {
+            Value value = value(revision);
             Txn txn =
                     txn(
                             Put.of(key(revision), value),
@@ -56,8 +76,16 @@ class ConcurrentReadersTest {
             if (revision % 50 == 0) {
                 store.apply(new Compact(revision - 20), QUOTA);
             }
+            if (store.isOnDisk() && revision % 3 == 0) {
+                store.commit(new WriteBatch());
+            }
             store.collectGarbage(7);
         }
+    }
+
+    /** Every other value is too large for an engine to store it with its key. */
+    private static Value value(long revision) {
+        return Value.of(revision + "-".repeat(revision % 2 == 0 ? 0 : 100));
     }
 
     private static Key key(long revision) {
@@ -67,13 +95,18 @@ class ConcurrentReadersTest {
     private long readUntilTheEnd(Random random) {
         long reads = 0;
         long seen = 0;
-        while (seen < REVISIONS) {
+        while (seen < revisions) {
             try (Pin pin = store.pin()) {
                 assertThat(pin.revision()).isGreaterThanOrEqualTo(seen);
                 seen = pin.revision();
                 for (int i = random.nextInt(4); i >= 0; i--) {
                     assertState(pin.range(Range.of(Span.ALL)).kvs(), pin.revision());
                 }
+                List<KeyValue> oneByOne = new ArrayList<>(pin.range(StoreFixtures.read("every")).kvs());
+                for (int key = 0; key < KEYS; key++) {
+                    oneByOne.addAll(pin.range(Range.of(Span.of(key(key)))).kvs());
+                }
+                assertState(oneByOne, pin.revision());
             }
             readOld(Math.max(1, seen - random.nextInt(40)));
             readTxn(Math.max(1, seen - random.nextInt(40)));
@@ -113,10 +146,10 @@ class ConcurrentReadersTest {
         long live = Math.min(4, revision - 1);
         List<KeyValue> expected = new ArrayList<>();
         for (long made = revision - live + 1; made <= revision; made++) {
-            expected.add(new KeyValue(key(made), made, made, 1, Value.of("" + made), 0));
+            expected.add(new KeyValue(key(made), made, made, 1, value(made), 0));
         }
         if (revision > 1) {
-            Value value = Value.of("" + revision);
+            Value value = value(revision);
             expected.add(new KeyValue(Key.of("every"), 2, revision, revision - 1, value, 0));
         }
         assertThat(kvs).containsExactlyInAnyOrderElementsOf(expected);

@@ -1,0 +1,124 @@
+package io.jangada.kv;
+
+import static io.jangada.kv.StoreFixtures.QUOTA;
+import static io.jangada.kv.StoreFixtures.apply;
+import static io.jangada.kv.StoreFixtures.collectAllGarbage;
+import static io.jangada.kv.StoreFixtures.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.kv.Result.DeleteResult;
+import io.jangada.kv.Result.RangeResult;
+import io.jangada.kv.Result.TxnResult;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.List;
+import java.util.Random;
+
+/** Large results of a store on an engine: sorted and returned without holding keys or values. */
+final class StoredPairsTest {
+
+    private static final Range ALL = Range.of(Span.ALL);
+
+    private final ObservedEngine engine = new ObservedEngine();
+    private final Store disk = Store.open(engine, 256 << 10);
+    private final Store heap = new Store();
+
+    private void fill(int puts) {
+        Random random = new Random(1);
+        List<Store> both = List.of(heap, disk);
+        both.forEach(store -> apply(store, new LeaseGrant(-7, 10)));
+        for (int i = 0; i < puts; i++) {
+            Key key = Key.of("k" + random.nextInt(2 * puts));
+            Value value = Value.of("v".repeat(random.nextInt(100)) + random.nextInt(3));
+            Put put = new Put(key, value, i % 5 == 0 ? -7 : 0, false, false, false);
+            both.forEach(store -> apply(store, put));
+        }
+        disk.commit(new WriteBatch());
+    }
+
+    private static ResultBudget streaming() {
+        return ResultBudget.unlimited().streamAbove(1_000);
+    }
+
+    @Test
+    void answersSizesAndNumbersWithoutTheEngine() {
+        fill(200);
+        List<KeyValue> expected = ((RangeResult) heap.range(ALL)).kvs();
+        Result result = disk.range(ALL, streaming());
+        engine.calls.clear();
+
+        StoredPairs pairs = (StoredPairs) ((RangeResult) result).kvs();
+        for (int i = 0; i < expected.size(); i++) {
+            KeyValue pair = expected.get(i);
+            assertThat(pairs.keySize(i)).isEqualTo(pair.key().size());
+            assertThat(pairs.valueSize(i)).isEqualTo(pair.value().size());
+            assertThat(new KeyValue(pair.key(), pairs.createRevision(i), pairs.modRevision(i), pairs.version(i), pair.value(), pairs.lease(i)))
+                    .isEqualTo(pair);
+        }
+        assertThat(ResultBudget.bytesOf(result)).isEqualTo(ResultBudget.bytesOf(heap.range(ALL)));
+        assertThat(engine.calls).isEmpty();
+        assertThat(expected.equals(pairs)).isTrue();
+    }
+
+    @Test
+    void smallResultIsAnOrdinaryList() {
+        fill(200);
+
+        assertThat(((RangeResult) disk.range(ALL.limit(2), streaming())).kvs())
+                .hasSize(2)
+                .isNotInstanceOf(StoredPairs.class);
+    }
+
+    @Test
+    void pairsOfAWriteSurviveCompactionUntilTheyAreReleased() {
+        fill(200);
+        Txn txn = txn(StoreFixtures.put("new", "v".repeat(99)), txn(ALL, new DeleteRange(Span.ALL, true)));
+        TxnResult result = (TxnResult) disk.apply(txn, QUOTA, streaming());
+        TxnResult nested = (TxnResult) result.results().getLast();
+        List<KeyValue> deleted = ((DeleteResult) nested.results().getLast()).prevs();
+        apply(disk, StoreFixtures.put("later", ""));
+        apply(disk, new Compact(disk.revision()));
+        disk.commit(new WriteBatch());
+        collectAllGarbage(disk);
+
+        assertThat(deleted).isInstanceOf(StoredPairs.class);
+        assertThat(result).isEqualTo(apply(heap, txn));
+        StoredPairs.release(result);
+        assertThatThrownBy(deleted::getFirst).isInstanceOf(IllegalStateException.class);
+        collectAllGarbage(disk);
+        assertThat(engine.keys(Table.VALUES)).isEmpty();
+    }
+
+    /** There are more candidates than one batch of the sort, and more than its memory holds. */
+    @ParameterizedTest
+    @EnumSource
+    void sortsManyPairsAsTheHeapDoes(Range.Target target) {
+        fill(1_600);
+        for (Range.Order order : List.of(Range.Order.ASCENDING, Range.Order.DESCENDING)) {
+            for (int limit : new int[] {0, 40}) {
+                Range range = ALL.sort(new Range.Sort(order, target)).limit(limit);
+                ResultBudget budget = limit == 0 ? streaming() : ResultBudget.unlimited();
+                assertThat(disk.range(range, budget)).as("%s", range).isEqualTo(heap.range(range));
+            }
+        }
+    }
+
+    @Test
+    void pairOfALargeStoreTakesAtMost16Bytes() {
+        Random random = new Random(1);
+        PackedVersions packed = new PackedVersions();
+        for (int i = 0; i < 3_200; i++) {
+            long revision = 2 + random.nextInt(20_000_000);
+            packed.add(new PackedVersions.Numbers(revision, revision, revision, 1, 0, 40, 1024));
+        }
+
+        assertThat(packed.encodedBytes()).isLessThanOrEqualTo(15L * packed.size());
+    }
+}
