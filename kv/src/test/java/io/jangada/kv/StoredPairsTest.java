@@ -115,7 +115,7 @@ final class StoredPairsTest {
         Random random = new Random(1);
         PackedVersions packed = new PackedVersions();
         for (int i = 0; i < 3_200; i++) {
-            long revision = 2 + random.nextInt(20_000_000);
+            long revision = 2L + random.nextInt(20_000_000);
             packed.add(new PackedVersions.Numbers(revision, revision, revision, 1, 0, 40, 1024));
         }
 
