@@ -175,6 +175,14 @@ final class ArchitectureRules {
                 new ForbiddenAccess("is impure", ArchitectureRules::impure));
     }
 
+    /** For the storage port, whose flushes are futures and whose engine in memory has a lock. */
+    static ArchRule pureWithFutures() {
+        return rule(
+                "be pure, apart from locks and futures",
+                new PureTypes("java.util.concurrent.CompletableFuture"::equals),
+                new ForbiddenAccess("is impure", ArchitectureRules::impure));
+    }
+
     static ArchRule simulated() {
         return rule(
                 "depend only on the seed: no system clock, system randomness, threads or hash"

@@ -81,7 +81,12 @@ final class ArchitectureTest {
 
     @Test
     void kvIsPureApartFromPublishingToReaders() {
-        ArchitectureRules.pureWithReaders().check(ProjectModule.KV.classes());
+        DescribedPredicate<JavaClass> storagePort =
+                JavaClass.Predicates.resideInAPackage("io.jangada.kv.engine")
+                        .or(JavaClass.Predicates.simpleName("SpaceReclaimer"));
+        JavaClasses classes = ProjectModule.KV.classes();
+        ArchitectureRules.pureWithReaders().check(classes.that(DescribedPredicate.not(storagePort)));
+        ArchitectureRules.pureWithFutures().check(classes.that(storagePort));
     }
 
     /**
@@ -131,6 +136,10 @@ final class ArchitectureTest {
         assertEveryMethodIsReported(ArchitectureRules.pureWithReaders(), Impure.class, allowedInKv);
         assertEveryMethodIsReported(
                 ArchitectureRules.pureWithLocks(), Impure.class, List.of("varHandle", "locked"));
+        assertEveryMethodIsReported(
+                ArchitectureRules.pureWithFutures(),
+                Impure.class,
+                List.of("varHandle", "locked", "future"));
         assertClean(ArchitectureRules.pureWithLocks(), Pure.class);
         assertClean(ArchitectureRules.pureWithReaders(), Pure.class, Volatile.class, Readers.class);
     }
