@@ -24,7 +24,8 @@ final class ExternalSort<T> {
     private final int[] items;
     private final long bytesMax;
 
-    private ExternalSort(IntFunction<T> load, Comparator<? super T> itemOrder, int count, long bytesMax) {
+    private ExternalSort(
+            IntFunction<T> load, Comparator<? super T> itemOrder, int count, long bytesMax) {
         this.items = IntStream.range(0, count).toArray();
         this.bytesMax = bytesMax;
         this.load = load;
@@ -46,7 +47,8 @@ final class ExternalSort<T> {
             IntUnaryOperator bytes,
             long bytesMax) {
         ExternalSort<T> sort = new ExternalSort<>(load, order, count, bytesMax);
-        List<Run> runs = sort.mergeAll(count, item -> new Run(item, item + 1, bytes.applyAsInt(item)));
+        List<Run> runs =
+                sort.mergeAll(count, item -> new Run(item, item + 1, bytes.applyAsInt(item)));
         while (runs.size() > 1) {
             runs = sort.mergeAll(runs.size(), runs::get);
         }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Asks the engine to give freed space back to the file system. That may rewrite all data, so it
- * waits until the garbage is a good share of the rest, which bounds the bytes rewritten for each byte
- * freed. Accessed only by the writer.
+ * waits until the garbage is a good share of the rest, which bounds the bytes rewritten for each
+ * byte freed. Accessed only by the writer.
  */
 final class SpaceReclaimer {
 
@@ -31,8 +31,8 @@ final class SpaceReclaimer {
     }
 
     /**
-     * Starts or ends a run, and never waits for one. The count of freed bytes is lowered only at its
-     * end, so a restart before that starts it again. The buffer must be empty.
+     * Starts or ends a run, and never waits for one. The count of freed bytes is lowered only at
+     * its end, so a restart before that starts it again. The buffer must be empty.
      */
     void poll(StoreState committed) {
         if (running != null) {
@@ -44,8 +44,10 @@ final class SpaceReclaimer {
             buffer.write();
             var unused = engine.flush();
         }
-        long enough = Math.max(FREED_BYTES_MIN, committed.totals().bytes() / 100 * FREED_PERCENT_MIN);
-        if (collector.freedBytes() >= enough && !collector.hasGarbage(committed.compactRevision())) {
+        long enough =
+                Math.max(FREED_BYTES_MIN, committed.totals().bytes() / 100 * FREED_PERCENT_MIN);
+        if (collector.freedBytes() >= enough
+                && !collector.hasGarbage(committed.compactRevision())) {
             runningBytes = collector.freedBytes();
             running = engine.reclaimSpace();
         }

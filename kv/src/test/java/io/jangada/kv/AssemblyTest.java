@@ -48,8 +48,7 @@ class AssemblyTest {
         return assembly.end();
     }
 
-    private void assertRejected(
-            String why, long revision, long compacted, KeyValue... versions) {
+    private void assertRejected(String why, long revision, long compacted, KeyValue... versions) {
         assertThatThrownBy(() -> assemble(revision, compacted, versions))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);

@@ -102,7 +102,8 @@ class ConcurrentReadersTest {
                 for (int i = random.nextInt(4); i >= 0; i--) {
                     assertState(pin.range(Range.of(Span.ALL)).kvs(), pin.revision());
                 }
-                List<KeyValue> oneByOne = new ArrayList<>(pin.range(StoreFixtures.read("every")).kvs());
+                List<KeyValue> oneByOne =
+                        new ArrayList<>(pin.range(StoreFixtures.read("every")).kvs());
                 for (int key = 0; key < KEYS; key++) {
                     oneByOne.addAll(pin.range(Range.of(Span.of(key(key)))).kvs());
                 }

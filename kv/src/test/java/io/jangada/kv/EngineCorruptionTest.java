@@ -55,27 +55,31 @@ final class EngineCorruptionTest {
     @ParameterizedTest
     @EnumSource
     void everyTruncatedOrExtendedRecordIsCorruption(Table table) {
-        forEachRecord(table, key -> {
-            byte[] intact = requireNonNull(filledEngine().get(table, key));
-            for (int length : new int[] {0, intact.length - 1, intact.length + 1}) {
-                ObservedEngine engine = filledEngine();
-                engine.damage(table, key, Arrays.copyOf(intact, length));
-                assertCorrupt(engine);
-            }
-        });
+        forEachRecord(
+                table,
+                key -> {
+                    byte[] intact = requireNonNull(filledEngine().get(table, key));
+                    for (int length : new int[] {0, intact.length - 1, intact.length + 1}) {
+                        ObservedEngine engine = filledEngine();
+                        engine.damage(table, key, Arrays.copyOf(intact, length));
+                        assertCorrupt(engine);
+                    }
+                });
     }
 
     /** Only the engine's checksums protect a head, as a key without one simply does not exist. */
     @ParameterizedTest
     @EnumSource
     void everyMissingRecordButAHeadIsCorruption(Table table) {
-        forEachRecord(table, key -> {
-            if (table != Table.KEYS || key[0] != 'k') {
-                ObservedEngine engine = filledEngine();
-                engine.damage(table, key, null);
-                assertCorrupt(engine);
-            }
-        });
+        forEachRecord(
+                table,
+                key -> {
+                    if (table != Table.KEYS || key[0] != 'k') {
+                        ObservedEngine engine = filledEngine();
+                        engine.damage(table, key, null);
+                        assertCorrupt(engine);
+                    }
+                });
     }
 
     @Test
@@ -118,7 +122,8 @@ final class EngineCorruptionTest {
         ObservedEngine engine = filledEngine();
         engine.damage(Table.METADATA, Records.COMMIT_KEY, new byte[] {2});
 
-        EngineException refused = catchThrowableOfType(EngineException.class, () -> Store.open(engine, 0));
+        EngineException refused =
+                catchThrowableOfType(EngineException.class, () -> Store.open(engine, 0));
         assertThat(refused).hasMessageContaining("has format version 2");
         assertThat(refused.isCorruption()).isFalse();
     }

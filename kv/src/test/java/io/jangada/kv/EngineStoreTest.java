@@ -45,7 +45,15 @@ final class EngineStoreTest {
 
     private void fill(int keys, long lease) {
         for (int i = 0; i < keys; i++) {
-            apply(store, new Put(Key.of("k" + (100_000 + i)), Value.of(LARGE), lease, false, false, false));
+            apply(
+                    store,
+                    new Put(
+                            Key.of("k" + (100_000 + i)),
+                            Value.of(LARGE),
+                            lease,
+                            false,
+                            false,
+                            false));
         }
         commit();
     }
@@ -208,7 +216,8 @@ final class EngineStoreTest {
         for (Table table : Table.values()) {
             WriteBatch batch = new WriteBatch();
             batch.delete(table, table == Table.METADATA ? Records.COMMIT_KEY : new byte[] {'k'});
-            assertThatThrownBy(() -> store.commit(batch)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> store.commit(batch))
+                    .isInstanceOf(IllegalArgumentException.class);
         }
         assertThatThrownBy(() -> new Store().commit(new WriteBatch()))
                 .isInstanceOf(IllegalStateException.class);

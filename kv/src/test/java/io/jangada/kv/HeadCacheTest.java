@@ -14,7 +14,8 @@ final class HeadCacheTest {
     private final HeadCache cache = new HeadCache(CAPACITY);
 
     private static StoredVersion head(Key key, long id, int valueSize) {
-        return StoredVersion.of(new KeyValue(key, 2, 2, 1, Value.of("v".repeat(valueSize)), 0), id, false);
+        return StoredVersion.of(
+                new KeyValue(key, 2, 2, 1, Value.of("v".repeat(valueSize)), 0), id, false);
     }
 
     private @Nullable StoredVersion cached(Key key) {

@@ -74,10 +74,14 @@ final class ObservedEngine implements StorageEngine {
     public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
         calls.add("scan " + table);
         long[] bytes = {0};
-        engine.scan(table, from, to, (key, value) -> {
-            bytes[0] += key.length + value.length;
-            return visitor.visit(key, value);
-        });
+        engine.scan(
+                table,
+                from,
+                to,
+                (key, value) -> {
+                    bytes[0] += key.length + value.length;
+                    return visitor.visit(key, value);
+                });
         largestScanBytes = Math.max(largestScanBytes, bytes[0]);
     }
 

@@ -59,7 +59,14 @@ final class StoredPairsTest {
             KeyValue pair = expected.get(i);
             assertThat(pairs.keySize(i)).isEqualTo(pair.key().size());
             assertThat(pairs.valueSize(i)).isEqualTo(pair.value().size());
-            assertThat(new KeyValue(pair.key(), pairs.createRevision(i), pairs.modRevision(i), pairs.version(i), pair.value(), pairs.lease(i)))
+            assertThat(
+                            new KeyValue(
+                                    pair.key(),
+                                    pairs.createRevision(i),
+                                    pairs.modRevision(i),
+                                    pairs.version(i),
+                                    pair.value(),
+                                    pairs.lease(i)))
                     .isEqualTo(pair);
         }
         assertThat(ResultBudget.bytesOf(result)).isEqualTo(ResultBudget.bytesOf(heap.range(ALL)));
@@ -79,7 +86,10 @@ final class StoredPairsTest {
     @Test
     void pairsOfAWriteSurviveCompactionUntilTheyAreReleased() {
         fill(200);
-        Txn txn = txn(StoreFixtures.put("new", "v".repeat(99)), txn(ALL, new DeleteRange(Span.ALL, true)));
+        Txn txn =
+                txn(
+                        StoreFixtures.put("new", "v".repeat(99)),
+                        txn(ALL, new DeleteRange(Span.ALL, true)));
         TxnResult result = (TxnResult) disk.apply(txn, QUOTA, streaming());
         TxnResult nested = (TxnResult) result.results().getLast();
         List<KeyValue> deleted = ((DeleteResult) nested.results().getLast()).prevs();

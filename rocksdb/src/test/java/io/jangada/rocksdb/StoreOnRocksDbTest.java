@@ -94,7 +94,8 @@ final class StoreOnRocksDbTest {
             engine = requireNonNull(directory.open());
             disk = Store.open(engine, cacheBytes);
             byte[] applied = engine.get(Table.METADATA, APPLIED_KEY);
-            log.subList(applied == null ? 0 : ByteBuffer.wrap(applied).getInt(), log.size()).clear();
+            log.subList(applied == null ? 0 : ByteBuffer.wrap(applied).getInt(), log.size())
+                    .clear();
             heap = new Store();
             for (Command command : log) {
                 heap.apply(command, QUOTA);
@@ -122,7 +123,10 @@ final class StoreOnRocksDbTest {
                 assertSame(cached == null ? disk.range(range) : cached, heap.range(range));
                 if (random.nextInt(5) == 0) {
                     WriteBatch applied = new WriteBatch();
-                    applied.put(Table.METADATA, APPLIED_KEY, ByteBuffer.allocate(4).putInt(log.size()).array());
+                    applied.put(
+                            Table.METADATA,
+                            APPLIED_KEY,
+                            ByteBuffer.allocate(4).putInt(log.size()).array());
                     disk.commit(applied);
                 }
                 disk.collectGarbage(random.nextInt(8));
@@ -141,7 +145,8 @@ final class StoreOnRocksDbTest {
         while (writing.get()) {
             try (Pin pin = store.pin()) {
                 for (KeyValue pair : pin.range(Range.of(Span.ALL)).kvs()) {
-                    assertThat(pin.range(Range.of(Span.of(pair.key()))).kvs()).isEqualTo(List.of(pair));
+                    assertThat(pin.range(Range.of(Span.of(pair.key()))).kvs())
+                            .isEqualTo(List.of(pair));
                 }
             }
         }
@@ -163,7 +168,9 @@ final class StoreOnRocksDbTest {
             for (KeyValue version = image.next(); version != null; version = image.next()) {
                 all.add(version);
             }
-            for (var events = image.nextRevision(); !events.isEmpty(); events = image.nextRevision()) {
+            for (var events = image.nextRevision();
+                    !events.isEmpty();
+                    events = image.nextRevision()) {
                 all.add(List.copyOf(events));
             }
         }
@@ -173,9 +180,12 @@ final class StoreOnRocksDbTest {
     private Store restore(Store source, long cacheBytes) {
         try (Image image = source.snapshot()) {
             Assembly assembly =
-                    Assembly.onEngine(engine, cacheBytes, image.revision(), image.compactRevision(), false);
+                    Assembly.onEngine(
+                            engine, cacheBytes, image.revision(), image.compactRevision(), false);
             assembly.leaseGrants(image.leaseGrants());
-            for (EventOrder order = image.nextEventOrder(); order != null; order = image.nextEventOrder()) {
+            for (EventOrder order = image.nextEventOrder();
+                    order != null;
+                    order = image.nextEventOrder()) {
                 assembly.add(order);
             }
             for (Lease lease : image.leases()) {
@@ -197,11 +207,12 @@ final class StoreOnRocksDbTest {
             case 6, 7, 8, 9 -> {
                 Compare compare = Compare.of(span(), Compare.Relation.NOT_EQUAL, value());
                 Supplier<Operation> operation =
-                        () -> switch (random.nextInt(8)) {
-                            case 0 -> delete();
-                            case 1, 2 -> range(revision);
-                            default -> put();
-                        };
+                        () ->
+                                switch (random.nextInt(8)) {
+                                    case 0 -> delete();
+                                    case 1, 2 -> range(revision);
+                                    default -> put();
+                                };
                 yield new Txn(
                         List.of(compare),
                         Stream.generate(operation).limit(6).toList(),

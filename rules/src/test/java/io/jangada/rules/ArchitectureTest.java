@@ -85,7 +85,8 @@ final class ArchitectureTest {
                 JavaClass.Predicates.resideInAPackage("io.jangada.kv.engine")
                         .or(JavaClass.Predicates.simpleName("SpaceReclaimer"));
         JavaClasses classes = ProjectModule.KV.classes();
-        ArchitectureRules.pureWithReaders().check(classes.that(DescribedPredicate.not(storagePort)));
+        ArchitectureRules.pureWithReaders()
+                .check(classes.that(DescribedPredicate.not(storagePort)));
         ArchitectureRules.pureWithFutures().check(classes.that(storagePort));
     }
 
