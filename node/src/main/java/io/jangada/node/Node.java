@@ -708,6 +708,7 @@ public final class Node<R> implements AutoCloseable {
         try {
             transport.close();
             threads.stop();
+            interrupted |= Thread.interrupted();
             flushMachine();
             interrupted |= Thread.interrupted();
             member.close();
