@@ -14,6 +14,19 @@ interface ChangeCursor {
     /** Returns an independent cursor at the same position. */
     ChangeCursor fork();
 
+    /** The place of a change in an engine. */
+    record Bookmark(Records.Position position, long unread) {}
+
+    /** The place of the change that {@link #peek} returned; null if this cursor cannot seek. */
+    default @Nullable Bookmark bookmark() {
+        return null;
+    }
+
+    /** Moves a new cursor to a bookmark in its first revision. */
+    default void moveTo(Bookmark bookmark) {
+        throw new UnsupportedOperationException("only a cursor on an engine has bookmarks");
+    }
+
     /** Tells the cursor that this many are in use together, and share the memory of one. */
     default void shareReadAhead(int cursors) {}
 }

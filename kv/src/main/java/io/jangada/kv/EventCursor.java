@@ -20,10 +20,52 @@ final class EventCursor {
     /** The revision of the last change that was returned; its order no longer changes. */
     private long revision;
 
+    /** The number of that revision's events that were passed. */
+    private long index;
+
+    /**
+     * The place of an event, which holds nothing of the store.
+     *
+     * @param index counts the events of the revision from 0
+     * @param keyOrder whether the revision was read in key order
+     * @param bookmark leads there without reading the earlier events; null if they must be read
+     */
+    record Mark(
+            long revision,
+            long index,
+            boolean keyOrder,
+            ChangeCursor.@Nullable Bookmark bookmark) {}
+
     EventCursor(VersionReader reader, long fromRevision, LongSupplier keyOrderUntil) {
         this.reader = reader;
         this.changes = reader.changes(fromRevision);
         this.keyOrderUntil = keyOrderUntil;
+    }
+
+    /** Creates a cursor before the event at {@code mark}, for reading the rest of its revision. */
+    EventCursor(VersionReader reader, Mark mark) {
+        this.reader = reader;
+        this.changes = reader.changes(mark.revision);
+        this.keyOrderUntil = () -> mark.keyOrder ? mark.revision : 0;
+        if (mark.bookmark != null) {
+            changes.moveTo(mark.bookmark);
+            revision = mark.revision;
+            index = mark.index;
+        }
+        while (index < mark.index && peekVersion() != null) {
+            advance();
+        }
+    }
+
+    /** The place of the event that was peeked at. */
+    Mark mark() {
+        return new Mark(
+                revision, index, sorted != null, sorted == null ? changes.bookmark() : null);
+    }
+
+    /** The {@link Mark#index} of the event that was peeked at. */
+    long index() {
+        return index;
     }
 
     /** The next event with its value, which each call reads anew; null if there is none yet. */
@@ -42,6 +84,7 @@ final class EventCursor {
             return change;
         }
         revision = change.modRevision();
+        index = 0;
         if (revision > keyOrderUntil.getAsLong()) {
             return change;
         }
@@ -51,6 +94,7 @@ final class EventCursor {
 
     /** Moves past the event that was peeked at. */
     void advance() {
+        index++;
         if (sorted == null) {
             changes.advance();
         } else if (sorted.advance() == null) {

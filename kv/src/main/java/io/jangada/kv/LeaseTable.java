@@ -17,8 +17,7 @@ final class LeaseTable {
     private final VersionStorage storage;
     private final ConcurrentSkipListMap<Long, Lease> byId = new ConcurrentSkipListMap<>();
 
-    /** Accessed only by the writer. */
-    private int count;
+    private volatile int count;
 
     /**
      * The id of the current {@link LeaseKeeper}; 0 before the first. Accessed only by the writer.
@@ -59,8 +58,13 @@ final class LeaseTable {
     void grant(long id, long ttl) {
         long number = grants + 1;
         save(new Lease(id, number, ttl, ttl));
-        count++;
+        addToCount(1);
         grants = number;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the writer changes it.
+    private void addToCount(int change) {
+        count += change;
     }
 
     private void save(Lease lease) {
@@ -77,7 +81,7 @@ final class LeaseTable {
         if (byId.remove(id) == null) {
             return List.of();
         }
-        count--;
+        addToCount(-1);
         storage.saveLease(id, null);
         return storage.detachKeys(id);
     }

@@ -56,6 +56,13 @@ public final class Pin implements AutoCloseable {
         return new RevisionView(storage.reader(this), revision);
     }
 
+    /** Returns another pin of this revision. No other thread may close this one meanwhile. */
+    Pin duplicate() {
+        requireOpen();
+        storage.pins().retain(revision);
+        return new Pin(storage, revision);
+    }
+
     void requireOpen() {
         if (closed) {
             throw new IllegalStateException("the pin of revision " + revision + " is closed");

@@ -85,8 +85,8 @@ public final class Store {
     /**
      * Opens a store as {@link #open} does, but never writes to the engine. {@link #apply}, {@link
      * #commit} and {@link #collectGarbage} throw {@link IllegalStateException}. So do {@link
-     * #leasedKeys} and {@link #nextLeasedKey} if the engine holds writes that {@link #open} would
-     * undo; all other reads ignore those.
+     * #leasedKeys(long)} and {@link #nextLeasedKey} if the engine holds writes that {@link #open}
+     * would undo; all other reads ignore those.
      */
     public static Store openReadOnly(StorageEngine engine, long cacheBytes) {
         return EngineStorage.open(engine, cacheBytes, false);
@@ -475,6 +475,11 @@ public final class Store {
         return new EventCursor(storage.reader(), revision, () -> keyOrderUntil);
     }
 
+    /** The rest of a pinned revision from {@code mark} on. */
+    EventCursor changes(EventCursor.Mark mark) {
+        return new EventCursor(storage.reader(), mark);
+    }
+
     /**
      * Puts the events within each revision so far into key order, in constant time; later revisions
      * keep their write order. Stores that were restored without their {@link EventOrder}s then
@@ -538,6 +543,11 @@ public final class Store {
         return leases.grants();
     }
 
+    /** The number of leases. */
+    public int leaseCount() {
+        return leases.count();
+    }
+
     /** All leases, ordered by id. */
     public List<Lease> leases() {
         return leases.all();
@@ -549,17 +559,31 @@ public final class Store {
     }
 
     /** The keys that are attached to a lease, in order. */
-    @SuppressWarnings("try")
     public List<Key> leasedKeys(long id) {
+        return leasedKeys(id, Key.EMPTY, Long.MAX_VALUE);
+    }
+
+    /**
+     * The first keys of a lease at or after {@code from}, in order. A key that is attached or
+     * detached during the call may be missing.
+     *
+     * @param bytesMax the list ends once it has this many bytes, counting 256 more for each key
+     */
+    @SuppressWarnings("try")
+    public List<Key> leasedKeys(long id, Key from, long bytesMax) {
         List<Key> attached = new ArrayList<>();
         try (Pin ignored = pin()) { // keeps a retired store open
-            leases.keys(id, Key.EMPTY).forEach(attached::add);
+            Iterator<Key> rest = leases.keys(id, from).iterator();
+            for (long taken = 0; taken < bytesMax && rest.hasNext(); ) {
+                attached.add(rest.next());
+                taken += SizeAccounting.cost(attached.getLast(), Value.EMPTY);
+            }
         }
         return Collections.unmodifiableList(attached);
     }
 
     /**
-     * @deprecated Use {@link #leasedKeys}.
+     * @deprecated Use {@link #leasedKeys(long)}.
      */
     @Deprecated
     public List<Key> leased(long id) {
@@ -568,7 +592,7 @@ public final class Store {
 
     /**
      * Returns the first key at or after {@code from} that is attached to a lease, or null if there
-     * is none. Unlike {@link #leasedKeys}, this copies nothing.
+     * is none. Unlike {@link #leasedKeys(long)}, this copies nothing.
      */
     @SuppressWarnings("try")
     public @Nullable Key nextLeasedKey(long id, Key from) {

@@ -15,7 +15,7 @@ final class StoredChangeCursor implements ChangeCursor {
 
     private final EngineVersionReader reader;
     private final LongSupplier completedRevision;
-    private final RecordCursor records;
+    private RecordCursor records;
 
     /** The last revision within the range of {@link #records}. */
     private long rangeRevision;
@@ -26,6 +26,7 @@ final class StoredChangeCursor implements ChangeCursor {
     private boolean reordered;
     private long unread;
     private @Nullable StoredVersion next;
+    private long nextSlot;
 
     StoredChangeCursor(EngineVersionReader reader, LongSupplier completedRevision, long from) {
         this.reader = reader;
@@ -44,6 +45,7 @@ final class StoredChangeCursor implements ChangeCursor {
         reordered = original.reordered;
         unread = original.unread;
         next = original.next;
+        nextSlot = original.nextSlot;
     }
 
     @Override
@@ -86,6 +88,7 @@ final class StoredChangeCursor implements ChangeCursor {
         }
         if (position.isCopy() == reordered) {
             next = reader.records().change(position, record.value()).version();
+            nextSlot = position.slot();
             unread--;
         }
     }
@@ -93,6 +96,22 @@ final class StoredChangeCursor implements ChangeCursor {
     @Override
     public void advance() {
         next = null;
+    }
+
+    @Override
+    public Bookmark bookmark() {
+        return new Bookmark(new Position(revision, nextSlot), unread + 1);
+    }
+
+    @Override
+    public void moveTo(Bookmark bookmark) {
+        Position position = bookmark.position();
+        revision = position.revision();
+        rangeRevision = revision;
+        reordered = position.isCopy();
+        unread = bookmark.unread();
+        records =
+                reader.cursor(Table.CHANGES, position.key(), Position.startOf(revision + 1).key());
     }
 
     @Override

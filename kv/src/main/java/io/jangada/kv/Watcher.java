@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /**
@@ -20,6 +22,20 @@ public final class Watcher {
          */
         boolean events(List<Event> events, long revision);
 
+        /**
+         * Delivers events as {@link #events} does, if they exceed 4 MiB. One revision can delete
+         * more keys than the heap holds, so a listener that must bound its memory overrides this
+         * and reads them one at a time, on any thread. The default loads them all.
+         *
+         * @param events the listener must close them if it returns true
+         * @return false to apply backpressure
+         */
+        default boolean largeEvents(StoredEvents events, long revision) {
+            try (events) {
+                return events(events.load(), revision);
+            }
+        }
+
         /** The next revision that the watcher needs was compacted. The watcher is cancelled. */
         void compacted(long compactRevision);
     }
@@ -34,7 +50,7 @@ public final class Watcher {
         REMOVED
     }
 
-    final Span span;
+    final EventFilter filter;
     final Listener listener;
 
     /**
@@ -45,14 +61,53 @@ public final class Watcher {
 
     State state = State.UNSYNCED;
 
+    /** Where its events are in the last large revision, so that a resume does not search again. */
+    @Nullable EventLocation located;
+
     /**
-     * Creates a watcher.
+     * Creates a watcher of puts and deletions, with their previous versions.
      *
      * @param from the first revision to deliver, from 1; may be in the past or the future
      */
     public Watcher(Span span, long from, Listener listener) {
-        this.span = span;
+        this(new EventFilter(span, true, true, true), from, listener);
+    }
+
+    private Watcher(EventFilter filter, long from, Listener listener) {
+        this.filter = filter;
         this.nextRevision = from;
         this.listener = listener;
+    }
+
+    /**
+     * Returns a new watcher whose events have no {@link Event#prev}, which saves a store on disk a
+     * read for each. Call this and the other {@code without} methods before {@link Watches#add}.
+     */
+    public Watcher withoutPrevious() {
+        return with(filter.puts(), filter.deletes(), false);
+    }
+
+    /** Returns a new watcher that receives no puts. */
+    public Watcher withoutPuts() {
+        return with(false, filter.deletes(), filter.previous());
+    }
+
+    /** Returns a new watcher that receives no deletions. */
+    public Watcher withoutDeletes() {
+        return with(filter.puts(), false, filter.previous());
+    }
+
+    /** Returns {@link #located} if that is about the next revision in {@code store}, or null. */
+    @Nullable EventLocation locationOfNext(Store store) {
+        return located != null
+                        && located.revision() == nextRevision
+                        && located.store().refersTo(store)
+                ? located
+                : null;
+    }
+
+    private Watcher with(boolean puts, boolean deletes, boolean previous) {
+        return new Watcher(
+                new EventFilter(filter.span(), puts, deletes, previous), nextRevision, listener);
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -11,16 +13,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the synced watchers of a changed key. Single-key watches cost one lookup and prefix watches
- * one lookup per distinct prefix length; these are nearly all watches. Any other range is tested
+ * Finds the watchers of a changed key. Single-key watches cost one lookup and prefix watches one
+ * lookup per distinct prefix length; these are nearly all watches. Any other range is tested
  * against every change.
  */
 final class WatcherIndex {
 
-    /** The watchers of one key range, and the events not yet delivered to them. */
+    /** The watchers that receive the same events. */
     static final class Group {
-        final Span span;
-        final List<Event> events = new ArrayList<>();
+        final EventFilter filter;
         private final Set<Watcher> watchers = new LinkedHashSet<>();
 
         /**
@@ -29,8 +30,8 @@ final class WatcherIndex {
          */
         private @Nullable List<Watcher> cachedList;
 
-        Group(Span span) {
-            this.span = span;
+        Group(EventFilter filter) {
+            this.filter = filter;
         }
 
         /**
@@ -44,46 +45,71 @@ final class WatcherIndex {
         }
     }
 
-    private final Map<Span, Group> groups = new LinkedHashMap<>();
-    private final Map<Span, Group> otherRanges = new LinkedHashMap<>();
+    /** A range has one group for each filter in use, so at most eight. */
+    private final Map<Span, List<Group>> groups = new LinkedHashMap<>();
+
+    private final Map<Span, List<Group>> otherRanges = new LinkedHashMap<>();
     private int size;
 
     /** The number of watched prefixes of each length. */
     private int[] prefixCounts = new int[0];
 
+    static WatcherIndex of(List<Watcher> watchers) {
+        WatcherIndex index = new WatcherIndex();
+        watchers.forEach(index::add);
+        return index;
+    }
+
     void add(Watcher watcher) {
-        Group group = groups.get(watcher.span);
+        Span span = watcher.filter.span();
+        List<Group> ofSpan = groups.get(span);
+        if (ofSpan == null) {
+            ofSpan = new ArrayList<>(1);
+            groups.put(span, ofSpan);
+            updateRangeIndex(span, ofSpan, 1);
+        }
+        Group group = groupOf(watcher);
         if (group == null) {
-            group = new Group(watcher.span);
-            groups.put(watcher.span, group);
-            updateRangeIndex(group, 1);
+            group = new Group(watcher.filter);
+            ofSpan.add(group);
         }
         size += group.watchers.add(watcher) ? 1 : 0;
         group.cachedList = null;
     }
 
+    /** The group with the filter of {@code watcher}; null if there is none. */
+    @Nullable Group groupOf(Watcher watcher) {
+        for (Group group : groups.getOrDefault(watcher.filter.span(), List.of())) {
+            if (group.filter.equals(watcher.filter)) {
+                return group;
+            }
+        }
+        return null;
+    }
+
     void remove(Watcher watcher) {
-        Group group = groups.get(watcher.span);
+        Group group = groupOf(watcher);
         if (group == null || !group.watchers.remove(watcher)) {
             return;
         }
         size--;
         group.cachedList = null;
-        if (group.watchers.isEmpty()) {
-            groups.remove(watcher.span);
-            updateRangeIndex(group, -1);
+        Span span = watcher.filter.span();
+        List<Group> ofSpan = requireNonNull(groups.get(span));
+        if (group.watchers.isEmpty() && ofSpan.remove(group) && ofSpan.isEmpty()) {
+            groups.remove(span);
+            updateRangeIndex(span, ofSpan, -1);
         }
     }
 
-    private void updateRangeIndex(Group group, int delta) {
-        Span span = group.span;
+    private void updateRangeIndex(Span span, List<Group> ofSpan, int delta) {
         if (span.isSingleKey()) {
             return;
         }
         int length = span.key().size();
         if (!span.equals(Span.prefix(span.key()))) {
             if (delta > 0) {
-                otherRanges.put(span, group);
+                otherRanges.put(span, ofSpan);
             } else {
                 otherRanges.remove(span);
             }
@@ -95,30 +121,36 @@ final class WatcherIndex {
         prefixCounts[length] += delta;
     }
 
-    /** Adds all groups whose range contains {@code key} to {@code found}. */
-    void find(Key key, List<Group> found) {
-        add(groups.get(Span.of(key)), found);
+    /** Adds all groups that receive {@code change} to {@code found}. */
+    void find(Version change, List<Group> found) {
+        Key key = change.key();
+        add(groups.get(Span.of(key)), change, found);
         int longest = Math.min(key.size(), prefixCounts.length - 1);
         for (int length = 1; length <= longest; length++) {
             if (prefixCounts[length] > 0) {
-                add(groups.get(Span.prefix(key.prefix(length))), found);
+                add(groups.get(Span.prefix(key.prefix(length))), change, found);
             }
         }
-        for (Group group : otherRanges.values()) {
-            if (group.span.contains(key)) {
-                found.add(group);
+        for (Map.Entry<Span, List<Group>> range : otherRanges.entrySet()) {
+            if (range.getKey().contains(key)) {
+                add(range.getValue(), change, found);
             }
         }
     }
 
-    private static void add(@Nullable Group group, List<Group> found) {
-        if (group != null) {
-            found.add(group);
+    private static void add(@Nullable List<Group> ofSpan, Version change, List<Group> found) {
+        for (int i = 0; ofSpan != null && i < ofSpan.size(); i++) {
+            if (ofSpan.get(i).filter.acceptsType(change)) {
+                found.add(ofSpan.get(i));
+            }
         }
     }
 
     List<Watcher> all() {
-        return groups.values().stream().flatMap(group -> group.watchers.stream()).toList();
+        return groups.values().stream()
+                .flatMap(List::stream)
+                .flatMap(group -> group.watchers.stream())
+                .toList();
     }
 
     int size() {

@@ -2,14 +2,9 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.SequencedMap;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -23,29 +18,13 @@ import java.util.function.Supplier;
  * applied backpressure is unsynced: it reads the change log separately, in bounded steps, and pins
  * nothing between steps. A slow watcher therefore does not delay the others, but is cancelled if
  * the revisions it needs are compacted.
+ *
+ * <p>From a store on disk, a step loads about 4 MiB of events at most. A larger revision is handed
+ * to the listeners as {@link StoredEvents}.
  */
 public final class Watches {
-    /**
-     * The changes that one step visits for the synced watchers, and again for one unsynced group.
-     */
-    private static final int CHANGES_PER_STEP = 4096;
-
-    /** The number of events that ends a batch for unsynced watchers. */
-    private static final int BATCH_EVENTS_MAX = 512;
-
-    /**
-     * The event bytes that end any batch. Many clients accept at most 4 MiB in a message, and a
-     * single revision may be that large.
-     */
-    private static final int BATCH_BYTES_MAX = 1 << 20;
-
-    /**
-     * A batch for unsynced watchers also ends at a multiple of this revision, if it has enough
-     * events. Watchers that fell behind at different revisions thus soon share their reads.
-     */
-    private static final int BATCH_ALIGNMENT_REVISIONS = 256;
-
-    private static final int ALIGNED_BATCH_EVENTS_MIN = 64;
+    /** The most groups that receive their part of a large revision in one step. */
+    private static final int GROUPS_PER_STEP = 256;
 
     private final Supplier<Store> stores;
 
@@ -54,10 +33,7 @@ public final class Watches {
 
     private final WatcherIndex synced = new WatcherIndex();
 
-    /**
-     * The unsynced watchers, grouped by range and next revision; the longest-waiting group first.
-     */
-    private final SequencedMap<CatchUpPosition, List<Watcher>> unsynced = new LinkedHashMap<>();
+    private final UnsyncedWatchers unsynced = new UnsyncedWatchers(this::classify, this::cancel);
 
     private Store store;
 
@@ -70,14 +46,16 @@ public final class Watches {
      */
     private Pin syncedPin;
 
-    private EventCursor cursor;
+    /** Before the changes after {@link #deliveredRevision}; null until they are needed. */
+    private @Nullable EventCursor cursor;
+
+    /** Set while the next revision is a large one that the synced watchers are receiving. */
+    private @Nullable LargeRevisionScan largeRevision;
 
     /** The number of watchers, synced or not. */
     private int watcherCount;
 
     private volatile Count count = new Count(0, 0);
-
-    private record CatchUpPosition(Span span, long next) {}
 
     /**
      * The number of watchers.
@@ -97,7 +75,6 @@ public final class Watches {
         this.store = stores.get();
         this.syncedPin = store.pin();
         this.deliveredRevision = syncedPin.revision();
-        this.cursor = store.changes(deliveredRevision + 1);
     }
 
     /** Adds a watcher, with effect from the next call of {@link #doWork}. */
@@ -107,7 +84,7 @@ public final class Watches {
             // The pass for synced watchers may still pin compacted versions. A watcher that starts
             // after that compaction must not see them.
             if (watcher.nextRevision <= store.compactRevision()) {
-                addUnsynced(watcher);
+                unsynced.add(watcher);
             } else {
                 classify(watcher);
             }
@@ -115,20 +92,19 @@ public final class Watches {
     }
 
     private void classify(Watcher watcher) {
-        if (watcher.nextRevision > deliveredRevision) {
+        // The scan of a large revision may have passed some of this watcher's events.
+        long begun = largeRevision == null ? deliveredRevision : largeRevision.revision();
+        if (watcher.nextRevision > begun) {
             watcher.state = Watcher.State.SYNCED;
             synced.add(watcher);
         } else {
-            addUnsynced(watcher);
+            unsynced.add(watcher);
         }
     }
 
-    private void addUnsynced(Watcher watcher) {
-        watcher.state = Watcher.State.UNSYNCED;
-        unsynced.computeIfAbsent(
-                        new CatchUpPosition(watcher.span, watcher.nextRevision),
-                        ignored -> new ArrayList<>())
-                .add(watcher);
+    private void cancel(Watcher watcher) {
+        markRemoved(watcher);
+        watcher.listener.compacted(store.compactRevision());
     }
 
     /**
@@ -177,6 +153,10 @@ public final class Watches {
      * Does a bounded amount of dispatching. Only one thread may call this, after the store has
      * changed or another method was called.
      *
+     * <p>A store on disk makes the call wait for the disk. If a read fails, the call throws the
+     * engine's exception after it has done the queued work; a later call reads the same events
+     * again.
+     *
      * @return whether it should be called again at once
      */
     public boolean doWork() {
@@ -184,12 +164,16 @@ public final class Watches {
         if (now != store) {
             switchStore(now);
         }
-        boolean more = dispatchSynced();
-        // Run these after the delivery, so that a progress request sees every visible change.
-        for (Runnable each = tasks.poll(); each != null; each = tasks.poll()) {
-            each.run();
+        boolean more;
+        try {
+            more = dispatchSynced();
+        } finally {
+            // Run these after the delivery, so that a progress request sees every visible change.
+            for (Runnable each = tasks.poll(); each != null; each = tasks.poll()) {
+                each.run();
+            }
         }
-        catchUp();
+        unsynced.step(store, deliveredRevision);
         boolean wasUnwatched = !isWatched();
         count = new Count(watcherCount, watcherCount - synced.size());
         // A write made before the first watcher was counted did not wake this thread.
@@ -222,14 +206,20 @@ public final class Watches {
         return count;
     }
 
-    /** Switches to a store restored from a snapshot, and reclassifies the synced watchers. */
+    /**
+     * Switches to a store that was restored from a snapshot or moved to disk, releases the old one,
+     * and reclassifies the synced watchers.
+     */
     private void switchStore(Store now) {
         long before = deliveredRevision;
+        Pin pin = now.pin();
         syncedPin.close();
+        unsynced.abandonScan();
         store = now;
-        syncedPin = now.pin();
+        syncedPin = pin;
         deliveredRevision = syncedPin.revision();
-        cursor = now.changes(deliveredRevision + 1);
+        cursor = null;
+        largeRevision = null;
         for (Watcher watcher : synced.all()) {
             watcher.nextRevision = Math.max(watcher.nextRevision, before + 1);
             synced.remove(watcher);
@@ -243,54 +233,69 @@ public final class Watches {
         if (until == deliveredRevision) {
             return false;
         }
-        Set<WatcherIndex.Group> matchedGroups = new LinkedHashSet<>();
-        List<WatcherIndex.Group> found = new ArrayList<>();
-        long reached = deliveredRevision;
-        KeyValue change = cursor.peek();
-        long bytes = 0;
-        for (int seen = 0; change != null && change.modRevision() <= until; seen++) {
-            // Never split a revision.
-            if ((seen >= CHANGES_PER_STEP || bytes >= BATCH_BYTES_MAX)
-                    && change.modRevision() != reached) {
-                break;
-            }
-            reached = change.modRevision();
-            synced.find(change.key(), found);
-            if (!found.isEmpty()) {
-                Event event = new Event(change, store.previousVersion(change));
-                bytes += event.bytes();
-                found.forEach(group -> group.events.add(event));
-                matchedGroups.addAll(found);
-                found.clear();
-            }
-            cursor.advance();
-            change = cursor.peek();
+        if (synced.size() == 0) {
+            cursor = null;
+            largeRevision = null;
+            advanceTo(until);
+        } else if (largeRevision != null) {
+            dispatchLarge(largeRevision);
+        } else {
+            dispatchBatch(until);
         }
-        boolean more = isAtOrBefore(change, until);
-        long revision = more ? reached : until;
-        for (WatcherIndex.Group group : matchedGroups) {
-            deliver(group, revision);
-        }
-        deliveredRevision = revision;
-        // This fails while the writer is raising the floor; the old pin then stays in force.
-        Pin next = store.tryPin(revision);
-        if (next != null) {
-            syncedPin.close();
-            syncedPin = next;
-        }
-        return more;
+        return deliveredRevision < until;
     }
 
-    private static boolean isAtOrBefore(@Nullable KeyValue change, long until) {
-        return change != null && change.modRevision() <= until;
+    private void dispatchBatch(long until) {
+        EventCursor changes = cursor == null ? store.changes(deliveredRevision + 1) : cursor;
+        cursor = null; // A read that fails leaves the cursor within the batch.
+        EventCollector.Batch batch =
+                new EventCollector(store, syncedPin, synced, false)
+                        .collect(changes, deliveredRevision + 1, until);
+        batch.events().forEach((group, events) -> deliver(group, events, batch.revision()));
+        advanceTo(batch.revision());
+        if (batch.beforeLargeRevision()) {
+            largeRevision = new LargeRevisionScan(store, deliveredRevision + 1, synced);
+        } else {
+            cursor = changes;
+        }
     }
 
-    private void deliver(WatcherIndex.Group group, long revision) {
-        List<Event> events = List.copyOf(group.events);
-        group.events.clear();
+    /** Scans a part of a large revision or, after the scan, delivers it to some of the groups. */
+    private void dispatchLarge(LargeRevisionScan scan) {
+        if (!scan.step()) {
+            return;
+        }
+        long heapBytes = 0;
+        for (int groups = 0;
+                groups < GROUPS_PER_STEP && heapBytes < EventCollector.HEAP_BYTES_MAX;
+                groups++) {
+            Map.Entry<WatcherIndex.Group, EventLocation> next = scan.peek();
+            if (next == null) {
+                largeRevision = null;
+                advanceTo(scan.revision());
+                return;
+            }
+            WatcherIndex.Group group = next.getKey();
+            EventDelivery events =
+                    EventDelivery.of(store, syncedPin, group.filter, next.getValue());
+            for (Watcher watcher : group.watchers()) {
+                if (watcher.nextRevision <= scan.revision()) {
+                    watcher.located = next.getValue();
+                }
+            }
+            deliver(group, events, scan.revision());
+            // The store may be replaced before the other groups have the revision.
+            for (Watcher watcher : group.watchers()) {
+                watcher.nextRevision = Math.max(watcher.nextRevision, scan.revision() + 1);
+            }
+            scan.remove(group);
+            heapBytes += events.heapBytes();
+        }
+    }
+
+    private void deliver(WatcherIndex.Group group, EventDelivery events, long revision) {
         for (Watcher watcher : group.watchers()) {
-            List<Event> wanted = eventsFrom(watcher.nextRevision, events);
-            if (!wanted.isEmpty() && !watcher.listener.events(wanted, revision)) {
+            if (!events.offer(watcher, revision)) {
                 watcher.nextRevision = Math.max(watcher.nextRevision, deliveredRevision + 1);
                 synced.remove(watcher);
                 watcher.state = Watcher.State.PAUSED;
@@ -298,90 +303,13 @@ public final class Watches {
         }
     }
 
-    private static List<Event> eventsFrom(long revision, List<Event> events) {
-        return events.getFirst().kv().modRevision() >= revision
-                ? events
-                : events.stream().filter(each -> each.kv().modRevision() >= revision).toList();
-    }
-
-    /** Delivers one batch to the unsynced group that has waited longest. */
-    private void catchUp() {
-        Map.Entry<CatchUpPosition, List<Watcher>> first = unsynced.pollFirstEntry();
-        if (first == null) {
-            return;
-        }
-        List<Watcher> watchers = first.getValue();
-        watchers.removeIf(each -> each.state != Watcher.State.UNSYNCED);
-        if (watchers.isEmpty()) {
-            return;
-        }
-        if (first.getKey().next()
-                > deliveredRevision) { // wait until the synced pass has reached its start revision
-            watchers.forEach(this::addUnsynced);
-            return;
-        }
-        try (Pin pin = pinBefore(first.getKey().next())) {
-            if (pin == null) {
-                watchers.forEach(each -> {
-                    markRemoved(each);
-                    each.listener.compacted(store.compactRevision());
-                });
-            } else {
-                dispatchUnsynced(first.getKey(), watchers, pin);
-            }
-        }
-    }
-
-    /**
-     * Pins the revision before {@code revision} if possible, so that previous versions are
-     * available.
-     */
-    private @Nullable Pin pinBefore(long revision) {
-        Pin pin = store.pin(Math.max(1, revision - 1));
-        return pin == null ? store.pin(revision) : pin;
-    }
-
-    private void dispatchUnsynced(CatchUpPosition from, List<Watcher> watchers, Pin pin) {
-        List<Event> events = new ArrayList<>();
-        EventCursor past = store.changes(from.next());
-        long until = deliveredRevision;
-        long reached = from.next();
-        KeyValue change = past.peek();
-        long bytes = 0;
-        for (int seen = 0; change != null && change.modRevision() <= until; seen++) {
-            boolean crossesAlignment =
-                    change.modRevision() / BATCH_ALIGNMENT_REVISIONS
-                            != reached / BATCH_ALIGNMENT_REVISIONS;
-            boolean enough =
-                    seen >= CHANGES_PER_STEP
-                            || bytes >= BATCH_BYTES_MAX
-                            || events.size()
-                                    >= (crossesAlignment
-                                            ? ALIGNED_BATCH_EVENTS_MIN
-                                            : BATCH_EVENTS_MAX);
-            if (enough && change.modRevision() != reached) {
-                break;
-            }
-            reached = change.modRevision();
-            if (from.span().contains(change.key())) {
-                // Versions that the pinned revision replaced are compacted, even if in memory.
-                boolean hasPrev = change.modRevision() > pin.revision();
-                Event event = new Event(change, hasPrev ? store.previousVersion(change) : null);
-                bytes += event.bytes();
-                events.add(event);
-            }
-            past.advance();
-            change = past.peek();
-        }
-        long revision = isAtOrBefore(change, until) ? reached : until;
-        List<Event> batch = List.copyOf(events);
-        for (Watcher watcher : watchers) {
-            if (batch.isEmpty() || watcher.listener.events(batch, revision)) {
-                watcher.nextRevision = revision + 1;
-                classify(watcher);
-            } else {
-                watcher.state = Watcher.State.PAUSED;
-            }
+    private void advanceTo(long revision) {
+        deliveredRevision = revision;
+        // This fails while the writer is raising the floor; the old pin then stays in force.
+        Pin next = store.tryPin(revision);
+        if (next != null) {
+            syncedPin.close();
+            syncedPin = next;
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
 import static io.jangada.kv.StoreFixtures.put;
@@ -10,8 +9,12 @@ import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.WriteBatch;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,9 +23,27 @@ import java.util.List;
 import java.util.Random;
 
 /** Tests that every watcher receives each of its events exactly once, in order. */
+@ParameterizedClass(name = "on disk: {0}")
+@ValueSource(booleans = {false, true})
 final class WatchesTest {
-    private Store store = new Store();
-    private final Watches watches = new Watches(() -> store);
+    private final boolean onDisk;
+    private Store store;
+    private final Watches watches;
+
+    WatchesTest(boolean onDisk) {
+        this.onDisk = onDisk;
+        store = onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
+        watches = new Watches(() -> store);
+    }
+
+    /** A store on disk collects only what a committed compaction has discarded. */
+    private Result apply(Store target, Command command) {
+        Result result = StoreFixtures.apply(target, command);
+        if (onDisk && command instanceof Compact) {
+            target.commit(new WriteBatch());
+        }
+        return result;
+    }
 
     /** Records the events it receives, like {@code 3:a=1} or {@code 4:a-(1)}. */
     private final class RecordingListener implements Watcher.Listener {
@@ -101,6 +122,8 @@ final class WatchesTest {
 
     @Test
     void hidesCompactedVersionsWhileSyncedPassStillPinsThem() {
+        // Without a synced watcher the pass would skip ahead.
+        assertThat(new RecordingListener(singleKey("idle"), 2).received).isEmpty();
         for (int i = 0; i < 10_000; i++) {
             puts(store, "other", "");
         }
@@ -318,10 +341,18 @@ final class WatchesTest {
         assertThat(listener.received).hasSize(5);
     }
 
-    private static Store restoredCopy(Store from) {
+    private Store restoredCopy(Store from) {
         try (Image image = from.snapshot()) {
             Assembly assembly =
-                    new Assembly(image.revision(), image.compactRevision(), image.isFull());
+                    onDisk
+                            ? Assembly.onEngine(
+                                    new MemoryEngineDirectory().create(),
+                                    1 << 20,
+                                    image.revision(),
+                                    image.compactRevision(),
+                                    image.isFull())
+                            : new Assembly(
+                                    image.revision(), image.compactRevision(), image.isFull());
             for (KeyValue kv = image.next(); kv != null; kv = image.next()) {
                 assembly.add(kv);
             }
@@ -331,7 +362,7 @@ final class WatchesTest {
 
     @Test
     void deliversAllEventsWithConcurrentWriter() throws Exception {
-        int puts = 100_000;
+        int puts = onDisk ? 10_000 : 100_000;
         RecordingListener listener = new RecordingListener(Span.prefix(Key.of("k")), 2);
         Thread writer =
                 Thread.ofPlatform()
@@ -365,7 +396,7 @@ final class WatchesTest {
         List<RecordingListener> listeners = new ArrayList<>();
         List<Long> begins = new ArrayList<>();
         RecordingListener witness = new RecordingListener(Span.ALL, 2);
-        for (int step = 0; step < 3000; step++) {
+        for (int step = 0; step < (onDisk ? 1000 : 3000); step++) {
             switch (random.nextInt(12)) {
                 case 0 -> {
                     long from = Math.max(1, store.revision() + 1 - random.nextInt(50));
@@ -396,7 +427,7 @@ final class WatchesTest {
             long from = begins.get(i);
             List<String> expected =
                     witness.received.stream()
-                            .filter(text -> isOf(text, listener.watcher.span, from))
+                            .filter(text -> isOf(text, listener.watcher.filter.span(), from))
                             .toList();
             List<String> received = keysOf(listener.received);
             if (listener.compacted == -2) {
@@ -408,14 +439,17 @@ final class WatchesTest {
     }
 
     private static boolean isOf(String text, Span span, long from) {
-        String key = text.substring(text.indexOf(':') + 1).split("[=-]", -1)[0];
+        int end = Math.max(text.indexOf('='), text.indexOf('-'));
+        String key = text.substring(text.indexOf(':') + 1, end);
         long revision = Long.parseLong(text.substring(0, text.indexOf(':')));
         return revision >= from && span.contains(Key.of(key));
     }
 
     /** Drops the previous values, which may have been compacted for an unsynced watcher. */
     private static List<String> keysOf(List<String> received) {
-        return received.stream().map(text -> text.replaceAll("\\(.*", "")).toList();
+        return received.stream()
+                .map(text -> text.endsWith(")") ? text.substring(0, text.indexOf('(')) : text)
+                .toList();
     }
 
     private static String key(Random random) {

@@ -163,6 +163,10 @@ public final class AuthStore {
             Caller caller,
             Function<Key, @Nullable Key> ceiling,
             Function<PermittedRanges, KeyRangeSet> access) {
+        IndexedState now = current;
+        if (checkCaller(now, caller) == null && (!now.state.enabled || isRoot(now, caller))) {
+            return null; // Without reading a key, which may be on disk.
+        }
         // An empty set needs no permission, not even from a user that does not exist.
         return ceiling.apply(Key.EMPTY) == null
                 ? null

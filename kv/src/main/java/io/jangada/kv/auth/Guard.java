@@ -28,7 +28,8 @@ import java.util.function.Supplier;
 /**
  * Authorizes requests against the current users and roles. Each check returns null if the request
  * is permitted, and otherwise the reason. Using a lease counts as writing every key attached to it.
- * Thread-safe.
+ * For a caller other than root, such a check looks up one key of the lease for each permitted
+ * range, and may then wait for the disk. Thread-safe.
  */
 public final class Guard {
     private final Supplier<AuthStore> authStore;
