@@ -115,4 +115,19 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
 
     /** Allows the machine to delete the saved results up to {@code index}. */
     default void discardResults(long index) {}
+
+    /**
+     * Receives each result of {@link #apply} that reaches no proposer, because the proposal has
+     * timed out, was cancelled, or came through another member. A result that refers to the stored
+     * state, such as an open cursor, is closed here.
+     */
+    default void releaseResult(R result) {}
+
+    /**
+     * Whether to end the current batch after the entry that was just applied. The results of a
+     * batch stay in memory until it ends, so this bounds them.
+     */
+    default boolean isBatchFull() {
+        return false;
+    }
 }

@@ -5,6 +5,8 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 
 /** A {@link Counter} that stores its sum by itself, and loses what it has not flushed. */
@@ -47,6 +49,14 @@ public final class DurableCounter implements DurableStateMachine<Long> {
 
     /** The cluster version of the last restore, or 0. */
     int restoredVersion;
+
+    final List<Long> released = new ArrayList<>();
+
+    /** A batch is full after this many commands. */
+    int batchCommandsMax = Integer.MAX_VALUE;
+
+    int largestBatch;
+    private int batchCommands;
 
     DurableCounter(Counter counter, Storage storage) {
         this.counter = counter;
@@ -105,11 +115,23 @@ public final class DurableCounter implements DurableStateMachine<Long> {
 
     @Override
     public Long apply(long index, Bytes command) {
+        largestBatch = Math.max(largestBatch, ++batchCommands);
         return counter.apply(index, command);
     }
 
     @Override
+    public void releaseResult(Long result) {
+        released.add(result);
+    }
+
+    @Override
+    public boolean isBatchFull() {
+        return batchCommands >= batchCommandsMax;
+    }
+
+    @Override
     public void applied(long index) {
+        batchCommands = 0;
         if (index < storage.written.position().index()) {
             throw new AssertionError("a later state was published as that of index " + index);
         }

@@ -10,6 +10,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
@@ -65,8 +66,16 @@ public final class Applier<R> implements Part {
 
     private record WaitingRead(long readIndex, PendingReads.ReadBatch batch) {}
 
-    /** An applied proposal of this member, and the action that gives its caller the result. */
-    private record Completion<R>(PendingProposals.PendingProposal<R> pending, Runnable deliver) {}
+    /**
+     * An applied proposal of this member.
+     *
+     * @param result what the state machine returned for it, if anything
+     * @param deliver answers the caller; false if the caller already has an answer
+     */
+    private record Completion<R>(
+            PendingProposals.PendingProposal<R> pending,
+            @Nullable R result,
+            BooleanSupplier deliver) {}
 
     /** What the apply thread is doing, for the message when the state machine throws. */
     private enum Activity {
@@ -518,12 +527,19 @@ public final class Applier<R> implements Part {
             published = applyAndPublish(completions);
         } finally {
             for (Completion<R> completion : completions) {
-                if (published) {
-                    completion.deliver().run();
-                } else {
+                if (!published) {
                     completion.pending().future.complete(new Outcome.Refused<>(Reason.STOPPED));
                 }
+                if (!published || !completion.deliver().getAsBoolean()) {
+                    release(completion.result());
+                }
             }
+        }
+    }
+
+    private void release(@Nullable R result) {
+        if (durable != null && result != null) {
+            durable.machine().releaseResult(result);
         }
     }
 
@@ -532,19 +548,21 @@ public final class Applier<R> implements Part {
         long index = lastApplied;
         long bytes = 0;
         boolean snapshotDue = false;
-        while (!snapshotDue && queue.peek() instanceof EntryBatch batch) {
+        boolean full = false;
+        while (!snapshotDue && !full && queue.peek() instanceof EntryBatch batch) {
             setActivity(Activity.APPLYING, batch.first());
             Check.that(
                     batch.first() == index + 1,
                     "entries reached the applier out of order or twice");
             int done = 0;
-            while (!snapshotDue && done < batch.payloads().size()) {
+            while (!snapshotDue && !full && done < batch.payloads().size()) {
                 Payload payload = batch.payloads().get(done++);
                 setActivity(Activity.APPLYING, ++index);
                 bytes += payload.size();
                 apply(index, payload, completions);
                 if (durable != null) {
                     durable.onEntryApplied(index, batch.terms().applyAsLong(index));
+                    full = durable.machine().isBatchFull();
                 }
                 snapshotDue = snapshotTrigger.recordEntry(payload.size(), machine);
             }
@@ -638,7 +656,10 @@ public final class Applier<R> implements Part {
         PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
         if (pending != null) {
             Outcome<R> outcome = new Outcome.Applied<>(index, result);
-            completions.add(new Completion<>(pending, () -> pending.future.complete(outcome)));
+            completions.add(
+                    new Completion<>(pending, result, () -> pending.future.complete(outcome)));
+        } else {
+            release(result);
         }
     }
 
@@ -651,9 +672,24 @@ public final class Applier<R> implements Part {
         SessionReply<R> reply = sessions.apply(index, command, id.boot(), isOwn(id));
         PendingProposals.PendingProposal<R> pending =
                 isOwn(id) ? proposals.onApplied(id.sequence()) : null;
+        R result = firstResult(reply);
         if (pending != null) {
-            completions.add(new Completion<>(pending, () -> pending.completeSession(reply)));
+            completions.add(
+                    new Completion<>(pending, result, () -> pending.completeSession(reply)));
+        } else {
+            release(result);
         }
+    }
+
+    /** Returns the result in a reply if it comes from the state machine, and not from the cache. */
+    private static <R> @Nullable R firstResult(@Nullable SessionReply<R> reply) {
+        return reply instanceof SessionReply.Answered<R> answered
+                        && answered.outcome()
+                                instanceof
+                                SessionOutcome.Applied<R>(long index, R result, boolean repeated)
+                        && !repeated
+                ? result
+                : null;
     }
 
     private boolean isOwn(ProposalId id) {

@@ -69,8 +69,9 @@ public final class PendingProposals<R> {
             return sessionReply != null;
         }
 
-        public void completeSession(@Nullable SessionReply<R> reply) {
-            Objects.requireNonNull(sessionReply).complete(Objects.requireNonNull(reply));
+        /** Returns false if the caller already has an answer. */
+        public boolean completeSession(@Nullable SessionReply<R> reply) {
+            return Objects.requireNonNull(sessionReply).complete(Objects.requireNonNull(reply));
         }
     }
 
