@@ -3,6 +3,7 @@ package io.jangada.database;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
+import io.jangada.kv.StoredPairs;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
@@ -116,8 +117,11 @@ public final class DatabaseResultCodec implements ResultCodec<Result> {
                 return false;
             }
             pairsLeft -= pairs.size();
-            for (KeyValue pair : pairs) {
-                bytesLeft -= (long) pair.key().size() + pair.value().size();
+            for (int i = 0; i < pairs.size(); i++) {
+                bytesLeft -=
+                        pairs instanceof StoredPairs stored
+                                ? (long) stored.keySize(i) + stored.valueSize(i)
+                                : (long) pairs.get(i).key().size() + pairs.get(i).value().size();
             }
             return bytesLeft >= 0;
         }

@@ -15,6 +15,11 @@ final class PackedVersions {
 
     private static final int BLOCK_SIZE = 32;
 
+    /** The header and padding of an array, and the reference to it. */
+    private static final long BLOCK_OVERHEAD_BYTES = 24;
+
+    private static final long NUMBERS_BYTES = 72;
+
     /** What is kept of one version. */
     record Numbers(
             long id,
@@ -111,6 +116,13 @@ final class PackedVersions {
             versions.add(last);
         }
         return versions;
+    }
+
+    /** About how much heap this takes, with one decoded block. */
+    long heapBytes() {
+        return encodedBytes()
+                + blocks.size() * BLOCK_OVERHEAD_BYTES
+                + (tail.size() + (blocks.isEmpty() ? 0 : BLOCK_SIZE)) * NUMBERS_BYTES;
     }
 
     /** The bytes of the encoded blocks. */

@@ -26,6 +26,7 @@ public final class ResultBudget {
     private long scanned;
     private boolean exceeded;
     private long inlineBytes = Long.MAX_VALUE;
+    private long previousBytesLeft = Long.MAX_VALUE;
 
     /** The lists that were created within this budget, and pin the store. */
     private final List<StoredPairs> streamed = new ArrayList<>(0);
@@ -80,6 +81,20 @@ public final class ResultBudget {
     }
 
     /**
+     * Limits the previous pairs of puts together, which are never left on disk.
+     *
+     * @param bytesMax inclusive, as {@link #bytesOf} counts them
+     * @return this budget
+     */
+    public ResultBudget limitPreviousPairs(long bytesMax) {
+        if (bytesMax < 0) {
+            throw new IllegalArgumentException("bytesMax must not be negative, was " + bytesMax);
+        }
+        previousBytesLeft = bytesMax;
+        return this;
+    }
+
+    /**
      * Returns the size of a result: the key, the value and 256 bytes for each pair in it. The quota
      * counts a stored version in the same way.
      */
@@ -129,6 +144,18 @@ public final class ResultBudget {
     /** Counts one pair of the result; returns false if the result has no room for it. */
     boolean tryAdd(Version pair, boolean keyOnly) {
         return tryAdd(pair.key().size(), keyOnly ? 0 : Version.valueSize(pair));
+    }
+
+    /** Counts the previous pair of a put; returns false if the result has no room for it. */
+    boolean tryAddPrevious(Version pair) {
+        previousBytesLeft -= SizeAccounting.OVERHEAD + pair.key().size() + Version.valueSize(pair);
+        exceeded |= previousBytesLeft < 0;
+        return tryAdd(pair, false);
+    }
+
+    /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
+    void requireRoomFor(long pairs) {
+        exceeded |= pairs > keysMax - keys;
     }
 
     boolean tryAdd(int keySize, int valueSize) {

@@ -46,6 +46,7 @@ record RevisionView(VersionReader versions, long revision) {
             }
             matches++;
             if (!byKey) {
+                budget.requireRoomFor(Math.min(matches, limit));
                 kvs.addCandidate(kv);
                 if (kvs.size() >= 2L * limit + SORT_BATCH) {
                     kvs.sortAndLimit(range.sort(), limit);

@@ -52,7 +52,7 @@ final class RevisionWriter {
                                 put.ignoreValue() ? versions.load(old).value() : put.value(),
                                 put.ignoreLease() ? old.lease() : put.lease());
         KeyValue prev =
-                put.prevKv() && old != null && budget.tryAdd(old, false)
+                put.prevKv() && old != null && budget.tryAddPrevious(old)
                         ? versions.load(old)
                         : null;
         write(history, version);

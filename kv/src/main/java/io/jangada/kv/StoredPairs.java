@@ -75,6 +75,11 @@ public final class StoredPairs extends AbstractList<KeyValue>
         return bytes;
     }
 
+    /** About how much heap this list takes. */
+    public long heapBytes() {
+        return versions.heapBytes();
+    }
+
     /** The size of a pair's key, in bytes. */
     public int keySize(int index) {
         return versions.get(index).keySize();
