@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -29,6 +30,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** An HTTP/2 client with which a test controls every frame. */
@@ -36,7 +38,9 @@ final class RawHttp2Client implements AutoCloseable {
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel connection;
+    private final List<Channel> pausedStreams = new CopyOnWriteArrayList<>();
     private volatile boolean corked;
+    private volatile boolean pausing;
 
     /**
      * Everything that the server sent on one stream.
@@ -87,6 +91,16 @@ final class RawHttp2Client implements AutoCloseable {
         connection.flush();
     }
 
+    /** Makes new streams read nothing, so that their flow-control windows fill. */
+    void pauseNewStreams() {
+        pausing = true;
+    }
+
+    void resumeStreams() {
+        pausing = false;
+        pausedStreams.forEach(stream -> stream.config().setAutoRead(true));
+    }
+
     static Http2StreamFrame data(byte[] bytes, boolean last, int padding) {
         return new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(bytes), last, padding);
     }
@@ -101,9 +115,13 @@ final class RawHttp2Client implements AutoCloseable {
         Channel stream =
                 new Http2StreamChannelBootstrap(connection)
                         .handler(reader)
+                        .option(ChannelOption.AUTO_READ, !pausing)
                         .open()
                         .syncUninterruptibly()
                         .getNow();
+        if (pausing) {
+            pausedStreams.add(stream);
+        }
         for (Http2StreamFrame frame : frames) {
             ChannelFuture _ = stream.writeAndFlush(frame);
         }

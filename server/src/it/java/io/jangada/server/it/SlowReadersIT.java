@@ -107,7 +107,7 @@ final class SlowReadersIT {
                         String message = String.valueOf(status.getDescription());
                         if (status.isOk()) {
                             served.incrementAndGet();
-                        } else if (message.equals("etcdserver: too many requests")) {
+                        } else if (message.startsWith("etcdserver: too many requests")) {
                             refused.incrementAndGet();
                         } else {
                             failed.incrementAndGet();

@@ -170,6 +170,16 @@ final class FastPathCall extends CallContext {
     }
 
     @Override
+    public void reset() {
+        connection.reset(stream);
+    }
+
+    @Override
+    public void closeConnection() {
+        closeSocket(connection.handlerContext.channel());
+    }
+
+    @Override
     public void whenEnded(Runnable action) {
         CompletableFuture<?> _ = ended.thenRun(action);
     }

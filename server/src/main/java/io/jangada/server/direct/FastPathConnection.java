@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
@@ -157,6 +158,17 @@ final class FastPathConnection {
                     name, trailers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
         }
         write(stream, headers, true);
+    }
+
+    /** Resets a stream, which drops its unsent frames. */
+    void reset(int stream) {
+        ChannelFuture _ =
+                http2.resetStream(
+                        handlerContext,
+                        stream,
+                        Http2Error.CANCEL.code(),
+                        handlerContext.newPromise());
+        scheduleFlush();
     }
 
     private static Http2Headers addStatus(Http2Headers headers, Status status) {

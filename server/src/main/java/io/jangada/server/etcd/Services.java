@@ -49,6 +49,7 @@ import io.jangada.server.etcd.rpc.DeadlineInterceptor;
 import io.jangada.server.etcd.rpc.LearnerGate;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequireLeaderGate;
+import io.jangada.server.etcd.rpc.ResponseMemory;
 import io.jangada.server.etcd.rpc.RootGate;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
@@ -109,12 +110,15 @@ public final class Services {
 
     private final List<ServerServiceDefinition> definitions;
     private final GrpcMetricsInterceptor callCounter;
+    private final ResponseMemory responseMemory;
     private final int receiveBytesMax;
 
     private Services(
             List<ServerServiceDefinition> definitions,
             GrpcMetricsInterceptor callCounter,
+            ResponseMemory responseMemory,
             int receiveBytesMax) {
+        this.responseMemory = responseMemory;
         this.definitions = definitions;
         this.callCounter = callCounter;
         this.receiveBytesMax = receiveBytesMax;
@@ -170,6 +174,7 @@ public final class Services {
                         .map(service -> ServerInterceptors.intercept(service, gates))
                         .toList(),
                 counter,
+                calls.responseMemory(),
                 bounds.receiveBytesMax());
     }
 
@@ -198,6 +203,10 @@ public final class Services {
     /** Returns the metrics of all calls. */
     public GrpcMetricsInterceptor callCounter() {
         return callCounter;
+    }
+
+    public ResponseMemory responseMemory() {
+        return responseMemory;
     }
 
     /** Returns the services as JSON, at the paths of etcd's gateway. */

@@ -6,16 +6,18 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AttributeKey;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an HTTP/2 connection open when the client cancels one of its calls. Writing the rest of the
+ * Keeps an HTTP/2 connection open when either side resets one of its calls. Writing the rest of the
  * cancelled response fails, and Armeria would react by closing the connection with all its other
  * calls. Owned by the connection's event loop.
  */
@@ -31,8 +33,27 @@ final class StreamResetHandler extends ChannelOutboundHandlerAdapter {
      */
     private int lastResetStreamId = -1;
 
+    /**
+     * Lags behind Netty's count while a stream is being closed, because this handler is notified
+     * after the flow controller, which fails the stream's writes.
+     */
+    private int activeStreams;
+
     private StreamResetHandler(Http2Connection streams) {
         this.streams = streams;
+        this.activeStreams = streams.numActiveStreams();
+        streams.addListener(
+                new Http2ConnectionAdapter() {
+                    @Override
+                    public void onStreamActive(Http2Stream stream) {
+                        activeStreams = streams.numActiveStreams();
+                    }
+
+                    @Override
+                    public void onStreamClosed(Http2Stream stream) {
+                        activeStreams = streams.numActiveStreams();
+                    }
+                });
     }
 
     /** Adds the handler to {@code connection} if that uses HTTP/2. Idempotent. */
@@ -65,7 +86,9 @@ final class StreamResetHandler extends ChannelOutboundHandlerAdapter {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         boolean drained = streams.goAwayReceived() && streams.numActiveStreams() == 0;
-        if (drained || streams.stream(lastResetStreamId) == null) {
+        boolean resetByClient = streams.stream(lastResetStreamId) != null;
+        boolean resetHere = activeStreams > streams.numActiveStreams() && !streams.goAwaySent();
+        if (drained || !(resetByClient || resetHere)) {
             ChannelFuture _ = context.close(promise);
         } else {
             promise.cancel(false);

@@ -42,6 +42,7 @@ import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.http.ClientFrontend;
 import io.jangada.server.metrics.DurationHistogram;
@@ -196,6 +197,7 @@ public final class MemberServer implements AutoCloseable {
                             watchDispatcher,
                             leaseRenewals,
                             users(config, database, tokens),
+                            machine.writeBudgets(),
                             measureWalWrites(node),
                             new PeerMetrics(replica.self(), transport, timed),
                             new StoreMetrics(database));
@@ -361,6 +363,7 @@ public final class MemberServer implements AutoCloseable {
             WatchDispatcher watchDispatcher,
             LeaseRenewalBatcher leaseRenewals,
             Services.AuthSettings users,
+            WriteBudgets writeBudgets,
             DurationHistogram walWriteLatency,
             PeerMetrics peers,
             StoreMetrics store)
@@ -384,6 +387,7 @@ public final class MemberServer implements AutoCloseable {
                                 Duration.ofMillis(config.electionMillis())),
                         new BackupSettings(config.backupFormat(), config.dataDir()),
                         config.extensiveMetrics());
+        writeBudgets.setFreeBytes(services.responseMemory()::freeBytes);
         MemberMetrics metrics =
                 new MemberMetrics(
                         replica,
@@ -395,6 +399,7 @@ public final class MemberServer implements AutoCloseable {
                                 peers::write,
                                 store::write,
                                 new CertificateMetrics(config.security())::write,
+                                services.responseMemory()::write,
                                 services.callCounter()::write));
         return ClientFrontend.start(
                 config, services, admission, new HealthEndpoints(replica, metrics).services());

@@ -56,6 +56,6 @@ final class OutageWaiter {
         return failure instanceof CallException.OutcomeUnknown
                 || failure.code().equals("UNAVAILABLE")
                 || failure.code().equals("DEADLINE_EXCEEDED")
-                || String.valueOf(failure.getMessage()).endsWith(TOO_MANY_REQUESTS);
+                || String.valueOf(failure.getMessage()).contains(TOO_MANY_REQUESTS);
     }
 }

@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.kv;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -16,6 +16,7 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
+import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.kv.Command;
@@ -23,11 +24,8 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Rules;
-import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
-import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
@@ -40,8 +38,7 @@ import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
 
 /**
  * etcd's KV service. Writes go through the Raft log. Reads bypass it, and are linearizable unless
@@ -50,7 +47,7 @@ import java.util.function.Supplier;
 public final class KvService extends KVGrpc.KVImplBase {
     private final RequestExecutor executor;
     private final Guard guard;
-    private final KvResponseLimits responseLimits = KvResponseLimits.ofHeap();
+    private final ReferencedPairsLimit referenced = ReferencedPairsLimit.ofBudget();
 
     public KvService(RequestExecutor executor, Guard guard) {
         this.executor = executor;
@@ -62,9 +59,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         write(
                 RequestMapper.put(request),
                 out,
-                result ->
-                        ResponseMapper.put(
-                                executor.header(result.revision()), (Result.PutResult) result));
+                (header, result) -> ResponseMapper.put(header, (Result.PutResult) result));
     }
 
     @Override
@@ -72,9 +67,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         write(
                 RequestMapper.delete(request),
                 out,
-                result ->
-                        ResponseMapper.delete(
-                                executor.header(result.revision()), (Result.DeleteResult) result));
+                (header, result) -> ResponseMapper.delete(header, (Result.DeleteResult) result));
     }
 
     @Override
@@ -96,12 +89,9 @@ public final class KvService extends KVGrpc.KVImplBase {
         }
         read(
                 request.getSerializable(),
-                range.span().isSingleKey(),
-                authorizedRead(range, budget -> store().range(range, budget)),
+                range,
                 out,
-                result ->
-                        ResponseMapper.range(
-                                executor.header(result.revision()), (Result.RangeResult) result));
+                (header, result) -> ResponseMapper.range(header, (Result.RangeResult) result));
     }
 
     @Override
@@ -147,7 +137,9 @@ public final class KvService extends KVGrpc.KVImplBase {
                         range,
                         () ->
                                 guard.checkOperation(
-                                        AuthenticationInterceptor.caller(call), range, store()),
+                                        AuthenticationInterceptor.caller(call),
+                                        range,
+                                        executor.replica().store()),
                         (ServerCallStreamObserver<RangeStreamResponse>) out);
         if (serializable) {
             stream.start();
@@ -174,10 +166,8 @@ public final class KvService extends KVGrpc.KVImplBase {
             out.onError(malformed);
             return;
         }
-        Function<Result.Answer, TxnResponse> toResponse =
-                result ->
-                        ResponseMapper.txn(
-                                executor.header(result.revision()), (Result.TxnResult) result);
+        BiFunction<ResponseHeader, Result.Answer, TxnResponse> toResponse =
+                (header, result) -> ResponseMapper.txn(header, (Result.TxnResult) result);
         if (!txn.isReadOnly()) {
             write(txn, out, toResponse);
             return;
@@ -187,83 +177,28 @@ public final class KvService extends KVGrpc.KVImplBase {
             out.onError(EtcdError.of(refusal).exception());
             return;
         }
-        read(
-                RequestMapper.isSerializable(request),
-                isCheap(txn),
-                authorizedRead(txn, budget -> store().txn(txn, budget)),
-                out,
-                toResponse);
+        read(RequestMapper.isSerializable(request), txn, out, toResponse);
     }
 
-    /** Proposes a write, and builds its response only if this member has the memory for it. */
-    private <T extends MessageLite> void write(
-            Command command, StreamObserver<T> out, Function<Result.Answer, T> response) {
-        CallContext call = CallContext.current();
-        executor.proposeStep(
-                call,
-                command,
-                out,
-                result -> {
-                    if (call.hasEnded()) {
-                        return;
-                    }
-                    try {
-                        responseLimits.reserveForWrite(call, result);
-                    } catch (StatusRuntimeException tooLarge) {
-                        out.onError(tooLarge);
-                        return;
-                    }
-                    out.onNext(response.apply(result));
-                    out.onCompleted();
-                });
-    }
-
-    /**
-     * Wraps a read with the permission check and the memory limit, which both apply at the time of
-     * the read.
-     */
-    private Supplier<Result> authorizedRead(
-            Operation operation, Function<ResultBudget, Result> read) {
-        CallContext call = CallContext.current();
-        Caller caller = AuthenticationInterceptor.caller(call);
-        return () -> {
-            Refusal refusal = guard.checkOperation(caller, operation, store());
-            ResultBudget budget = responseLimits.readBudget(call);
-            Result result = refusal != null ? refusal : read.apply(budget);
-            executor.replica().counters().recordResult(result);
-            responseLimits.reserveForRead(call, result, budget);
-            return result;
-        };
-    }
-
-    /** Returns the current store. Do not cache it: restoring a snapshot replaces it. */
-    private Store store() {
-        return executor.replica().store();
-    }
-
-    private <T extends MessageLite> void read(
-            boolean serializable,
-            boolean cheap,
-            Supplier<Result> read,
+    private <T extends Message> void write(
+            Command command,
             StreamObserver<T> out,
-            Function<Result.Answer, T> toResponse) {
+            BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
+        new KvWrite(new KvResponder<>(executor, out, toResponse), referenced).propose(command);
+    }
+
+    private <T extends Message> void read(
+            boolean serializable,
+            Operation operation,
+            StreamObserver<T> out,
+            BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
+        KvRead read =
+                new KvRead(
+                        new KvResponder<>(executor, out, toResponse), operation, guard, referenced);
         if (serializable) {
-            executor.readSerializable(cheap, read, out, toResponse);
+            read.startOnEventLoop();
         } else {
-            executor.readLinearizable(cheap, read, out, toResponse);
+            executor.awaitLinearizable(out, read::start);
         }
-    }
-
-    /**
-     * Returns whether the transaction reads only single keys, so that it may run on the event loop.
-     */
-    private static boolean isCheap(Txn txn) {
-        return txn.compares().stream().allMatch(compare -> compare.span().isSingleKey())
-                && txn.success().stream().allMatch(KvService::isCheap)
-                && txn.failure().stream().allMatch(KvService::isCheap);
-    }
-
-    private static boolean isCheap(Operation operation) {
-        return operation instanceof Range range && range.span().isSingleKey();
     }
 }

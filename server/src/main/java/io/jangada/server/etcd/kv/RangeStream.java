@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.kv;
 
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
@@ -10,16 +9,24 @@ import io.jangada.kv.Page;
 import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.ResponseMemory;
+import io.jangada.server.etcd.rpc.ResponseReservation;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.streaming.MessageLayout;
+import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +49,8 @@ final class RangeStream {
     private final ServerCallStreamObserver<RangeStreamResponse> out;
     private final CallContext call = CallContext.current();
 
+    private final ResponseReservation reservation;
+
     private Span remainingSpan;
     private long remainingLimit;
     private long count;
@@ -52,6 +61,10 @@ final class RangeStream {
     private long headerRevision;
     private boolean reading;
     private boolean ended;
+    private boolean waitedForMemory;
+
+    /** A chunk that was read, and the step that advances the stream once it is sent. */
+    private record Chunk(RangeResponse rest, List<KeyValue> pairs, Runnable advance) {}
 
     /**
      * @param range a range in key order, without filters
@@ -66,6 +79,7 @@ final class RangeStream {
         this.range = range;
         this.denial = denial;
         this.out = out;
+        this.reservation = executor.responseMemory().newReservation(call);
         this.remainingSpan = range.span();
         this.remainingLimit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
         this.revision = range.revision();
@@ -96,82 +110,123 @@ final class RangeStream {
             return;
         }
         reading = true;
-        call.blockingExecutor().execute(this::read);
+        reservation.clear();
+        executor.readers().scan(call, out, this::read);
     }
 
+    /** Reserves the chunk's memory on this thread, so that it is never held uncounted. */
     private void read() {
-        Runnable action;
-        try {
-            action = readChunk();
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            System.getLogger(RangeStream.class.getName())
-                    .log(
-                            System.Logger.Level.ERROR,
-                            "reading a chunk of a range stream failed",
-                            fault);
-            action =
-                    () -> {
-                        ended = true;
-                        out.onError(
-                                Status.INTERNAL
-                                        .withDescription(ExceptionMessages.describe(fault))
-                                        .asRuntimeException());
-                    };
+        Chunk chunk = readChunk();
+        boolean onDisk = executor.replica().store().isOnDisk();
+        Result pairs = new Result.RangeResult(revision, chunk.pairs, false, 0);
+        long loadedBytes = ResultBudget.bytesOf(pairs);
+        MessageLayout layout = loadedBytes > 2 * CHUNK_BYTES ? layout(chunk) : null;
+        long bytes =
+                layout == null
+                        ? ResponseMemory.costOfWhole(call, loadedBytes)
+                        : ResultMemory.heapBytes(pairs, onDisk)
+                                + StreamedMessage.workingBytes(layout, call.isJson());
+        if (reservation.tryResize(bytes)) {
+            call.eventLoop().execute(() -> send(chunk, layout));
+        } else if (waitedForMemory) {
+            throw executor.responseMemory().exhausted();
+        } else {
+            waitedForMemory = true;
+            reservation.awaitResize(bytes, this::readAgain);
         }
-        Runnable done = action;
-        call.eventLoop()
-                .execute(() -> {
-                    reading = false;
-                    if (!ended) {
-                        done.run();
-                        readNextIfReady();
-                    }
-                });
     }
 
-    /** Reads the next chunk and returns the action that sends it on the event loop. */
-    private Runnable readChunk() {
+    private void readAgain(boolean granted) {
+        if (granted) {
+            executor.readers().scan(call, out, this::read);
+        } else {
+            out.onError(executor.responseMemory().exhausted());
+        }
+    }
+
+    private Chunk readChunk() {
         Refusal refusal = denial.get();
         if (refusal != null) {
-            return () -> fail(EtcdError.of(refusal));
+            throw EtcdError.of(refusal).exception();
         }
         Store store = executor.replica().store();
         try (Pin pin = store.pin(revision)) {
             if (pin == null) {
-                return () -> fail(EtcdError.COMPACTED);
+                throw EtcdError.COMPACTED.exception();
             }
-            RangeResponse.Builder chunk = RangeResponse.newBuilder();
             if (range.countOnly()) {
-                long total = pin.range(range).count();
-                return () -> sendLast(chunk, total, false);
+                return last(List.of(), pin.range(range).count(), false);
             }
             Page page = pin.page(remainingSpan, remainingLimit, CHUNK_BYTES, range.keysOnly());
-            for (KeyValue kv : page.kvs()) {
-                chunk.addKvs(ResponseMapper.keyValue(kv));
-            }
             Key next = page.next();
             long keysInChunk = page.kvs().size();
             if (next == null) {
-                return () -> sendLast(chunk, count + keysInChunk, false);
+                return last(page.kvs(), count + keysInChunk, false);
             }
             Span after = new Span(next, remainingSpan.end());
             if (keysInChunk == remainingLimit) {
                 long others = pin.range(Range.of(after).withCountOnly()).count();
-                return () -> sendLast(chunk, count + keysInChunk + others, true);
+                return last(page.kvs(), count + keysInChunk + others, true);
             }
-            return () -> {
-                remainingSpan = after;
-                remainingLimit -= keysInChunk;
-                count += keysInChunk;
-                out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
-            };
+            return new Chunk(
+                    RangeResponse.getDefaultInstance(),
+                    page.kvs(),
+                    () -> {
+                        remainingSpan = after;
+                        remainingLimit -= keysInChunk;
+                        count += keysInChunk;
+                    });
         }
     }
 
-    private void sendLast(RangeResponse.Builder chunk, long total, boolean more) {
-        ended = true;
-        chunk.setHeader(executor.header(headerRevision)).setCount(total).setMore(more);
-        out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
-        out.onCompleted();
+    private Chunk last(List<KeyValue> pairs, long total, boolean more) {
+        RangeResponse rest =
+                RangeResponse.newBuilder()
+                        .setHeader(executor.header(headerRevision))
+                        .setCount(total)
+                        .setMore(more)
+                        .build();
+        return new Chunk(
+                rest,
+                pairs,
+                () -> {
+                    ended = true;
+                    out.onCompleted();
+                });
+    }
+
+    private static MessageLayout layout(Chunk chunk) {
+        return new MessageLayout(RangeStreamResponse.getDescriptor())
+                .addNested(
+                        RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER,
+                        List.of(ResultLayout.range(chunk.rest, chunk.pairs)));
+    }
+
+    /**
+     * @param layout null to send the chunk as one object
+     */
+    private void send(Chunk chunk, @Nullable MessageLayout layout) {
+        if (ended) {
+            return;
+        }
+        if (layout == null) {
+            RangeResponse.Builder whole = chunk.rest.toBuilder();
+            chunk.pairs.forEach(pair -> whole.addKvs(ResponseMapper.keyValue(pair)));
+            reservation.watchWhole();
+            out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(whole).build());
+        } else {
+            StreamedMessage message =
+                    new StreamedMessage(
+                            layout,
+                            executor.readers().executor(),
+                            StoreReaders::statusOf,
+                            () -> {});
+            reservation.watchStreamed(message);
+            message.sendTo(out);
+        }
+        chunk.advance.run();
+        reading = false;
+        waitedForMemory = false;
+        readNextIfReady();
     }
 }

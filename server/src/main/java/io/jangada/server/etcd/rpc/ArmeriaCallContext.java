@@ -3,6 +3,7 @@ package io.jangada.server.etcd.rpc;
 import com.linecorp.armeria.common.util.SafeCloseable;
 import com.linecorp.armeria.server.ServiceRequestContext;
 
+import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,19 @@ public final class ArmeriaCallContext extends CallContext {
     @Override
     public boolean hasEnded() {
         return context.log().isComplete();
+    }
+
+    @Override
+    public void reset() {
+        context.cancel();
+    }
+
+    @Override
+    public void closeConnection() {
+        Channel channel = context.log().partial().channel();
+        if (channel != null) {
+            closeSocket(channel);
+        }
     }
 
     @Override

@@ -2,6 +2,10 @@ package io.jangada.server.etcd.rpc;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
@@ -69,6 +73,20 @@ public abstract class CallContext {
 
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public abstract boolean hasEnded();
+
+    /** Drops what is unsent of the response, and resets the call's stream. Event loop only. */
+    public abstract void reset();
+
+    /** Closes the call's connection without waiting for unsent data. Event loop only. */
+    public abstract void closeConnection();
+
+    /** Bypasses the handlers of HTTP/2 and TLS, which would first wait to send their farewells. */
+    protected static void closeSocket(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            ChannelFuture _ = first.close();
+        }
+    }
 
     /** Runs {@code action} when the call has ended. Thread-safe. */
     public abstract void whenEnded(Runnable action);

@@ -14,6 +14,7 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * Proposes one log entry for a call, and hands the outcome to the call's event loop: a result to
@@ -27,6 +28,7 @@ final class Proposal {
     private final Replica replica;
     private final CallContext call;
     private final StreamObserver<?> out;
+    private final UnaryOperator<Result.Answer> admit;
     private final AppliedCallback onSuccess;
 
     // The state at the start, which explains a failure.
@@ -35,6 +37,19 @@ final class Proposal {
     private final boolean limitHeld;
 
     Proposal(Replica replica, CallContext call, StreamObserver<?> out, AppliedCallback onSuccess) {
+        this(replica, call, out, UnaryOperator.identity(), onSuccess);
+    }
+
+    /**
+     * @param admit sees a result first, on the apply thread, and may replace it
+     */
+    Proposal(
+            Replica replica,
+            CallContext call,
+            StreamObserver<?> out,
+            UnaryOperator<Result.Answer> admit,
+            AppliedCallback onSuccess) {
+        this.admit = admit;
         this.replica = replica;
         this.call = call;
         this.out = out;
@@ -52,6 +67,10 @@ final class Proposal {
         out.onError(error.exception());
     }
 
+    void fail(io.grpc.Status status) {
+        out.onError(status.asRuntimeException());
+    }
+
     /** Proposes {@code entry}, in the call's session if it has one. */
     void submit(Caller caller, Bytes entry) {
         SessionRequest session = call.session();
@@ -61,12 +80,36 @@ final class Proposal {
         }
         CompletableFuture<?> _ =
                 replica.proposeInSession(session.id(), entry, session.identity(caller))
-                        .thenAccept(outcome ->
-                                call.eventLoop().execute(() -> complete(session, outcome)));
+                        .thenAccept(outcome -> {
+                            SessionOutcome<Result> admitted = admit(outcome);
+                            call.eventLoop().execute(() -> complete(session, admitted));
+                        });
     }
 
     void submitWithoutSession(Bytes entry) {
-        replica.proposeEncoded(entry, outcome -> call.eventLoop().execute(() -> complete(outcome)));
+        replica.proposeEncoded(
+                entry,
+                outcome -> {
+                    Outcome<Result> admitted = admit(outcome);
+                    call.eventLoop().execute(() -> complete(admitted));
+                });
+    }
+
+    private Outcome<Result> admit(Outcome<Result> outcome) {
+        return outcome instanceof Outcome.Applied<Result>(long index, Result.Answer result)
+                ? new Outcome.Applied<>(index, admit.apply(result))
+                : outcome;
+    }
+
+    private SessionOutcome<Result> admit(SessionOutcome<Result> outcome) {
+        return outcome
+                        instanceof
+                        SessionOutcome.Applied<Result>(
+                                long index,
+                                Result.Answer result,
+                                boolean repeated)
+                ? new SessionOutcome.Applied<>(index, admit.apply(result), repeated)
+                : outcome;
     }
 
     private void complete(Outcome<Result> outcome) {

@@ -7,10 +7,15 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.kv.Command;
+import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Limits;
+import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Rules;
+import io.jangada.kv.Store;
+import io.jangada.kv.StoredPairs;
+import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
@@ -21,15 +26,15 @@ import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.etcd.state.ResultMemory;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Executes requests for the services: validates and authorizes them, proposes or reads, and sends
@@ -41,7 +46,17 @@ public final class RequestExecutor {
     private final Replica replica;
     private final Limits limits;
     private final Guard guard;
-    private final ResponseMemoryLimit responseMemory = ResponseMemoryLimit.ofHeap();
+    private final ResponseMemory responseMemory = ResponseMemory.ofBudget();
+    private final StoreReaders readers = new StoreReaders();
+
+    /** Takes over the result of a write, whose pairs may still be on disk. */
+    public interface ResultHandler {
+        /** Returns the result or a placeholder. Called on the apply thread, so it must be short. */
+        Result.Answer admit(Result.Answer result);
+
+        /** Called on the call's event loop, even if the call has ended. */
+        void handle(Result.Answer result);
+    }
 
     /**
      * @param limits the limits that a request is checked against before it is proposed
@@ -55,6 +70,14 @@ public final class RequestExecutor {
 
     public Replica replica() {
         return replica;
+    }
+
+    public ResponseMemory responseMemory() {
+        return responseMemory;
+    }
+
+    public StoreReaders readers() {
+        return readers;
     }
 
     public Limits limits() {
@@ -88,7 +111,10 @@ public final class RequestExecutor {
                 out,
                 result -> {
                     T message = toResponse.apply(result);
-                    responseMemory.forceReserve(call, message.getSerializedSize());
+                    ResponseReservation reservation = responseMemory.newReservation(call);
+                    reservation.forceGrowTo(
+                            ResponseMemory.costOfWhole(call, message.getSerializedSize()));
+                    reservation.watchWhole();
                     out.onNext(message);
                     out.onCompleted();
                 });
@@ -103,6 +129,48 @@ public final class RequestExecutor {
             Command command,
             StreamObserver<?> out,
             Consumer<Result.Answer> onSuccess) {
+        propose(
+                call,
+                command,
+                out,
+                UnaryOperator.identity(),
+                result -> {
+                    if (ResultMemory.hasStoredPairs(result)) {
+                        readers.executor().execute(() -> load(call, result, out, onSuccess));
+                    } else {
+                        onSuccess.accept(result);
+                    }
+                });
+    }
+
+    private static void load(
+            CallContext call,
+            Result.Answer stored,
+            StreamObserver<?> out,
+            Consumer<Result.Answer> onSuccess) {
+        try {
+            Result.Answer loaded = ResultMemory.load(stored);
+            call.eventLoop().execute(() -> onSuccess.accept(loaded));
+        } catch (RuntimeException fault) {
+            Status status = StoreReaders.statusOf(fault);
+            call.eventLoop().execute(() -> out.onError(status.asRuntimeException()));
+        } finally {
+            StoredPairs.release(stored);
+        }
+    }
+
+    /** Like {@link #proposeStep}, for a command whose result may be too large to load. */
+    public void proposeWithHandler(
+            CallContext call, Command command, StreamObserver<?> out, ResultHandler handler) {
+        propose(call, command, out, handler::admit, handler::handle);
+    }
+
+    private void propose(
+            CallContext call,
+            Command command,
+            StreamObserver<?> out,
+            UnaryOperator<Result.Answer> admit,
+            Consumer<Result.Answer> onSuccess) {
         Refusal invalid = Rules.check(command, limits);
         if (invalid != null) {
             out.onError(EtcdError.of(invalid).exception());
@@ -110,7 +178,7 @@ public final class RequestExecutor {
         }
         Caller caller = AuthenticationInterceptor.caller(call);
         Proposal proposal =
-                new Proposal(replica, call, out, (_, result) -> onSuccess.accept(result));
+                new Proposal(replica, call, out, admit, (_, result) -> onSuccess.accept(result));
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
             return;
@@ -118,8 +186,49 @@ public final class RequestExecutor {
         authorizeAndPropose(
                 proposal,
                 caller,
-                () -> guard.check(caller, command, replica.store()),
+                next -> checkPermissions(proposal, caller, command, next),
                 () -> replica.encode(caller, command));
+    }
+
+    /** A check of permissions that gives its verdict on the call's event loop; null permits. */
+    private interface PermissionCheck {
+        void run(Consumer<@Nullable Refusal> next);
+    }
+
+    /** Using a lease needs permission for all its keys, which may have to be read from disk. */
+    private void checkPermissions(
+            Proposal proposal, Caller caller, Command command, Consumer<@Nullable Refusal> next) {
+        Store store = replica.store();
+        if (!guard.isEnabled()) {
+            next.accept(null);
+        } else if (!store.isOnDisk() || !usesLease(command)) {
+            next.accept(guard.check(caller, command, store));
+        } else {
+            CallContext call = proposal.call();
+            // Not skipped for a call that has ended: a lock's steps clean up after their call.
+            readers.executor()
+                    .execute(() -> {
+                        Runnable verdict;
+                        try {
+                            Refusal denied = guard.check(caller, command, replica.store());
+                            verdict = () -> next.accept(denied);
+                        } catch (RuntimeException fault) {
+                            Status status = StoreReaders.statusOf(fault);
+                            verdict = () -> proposal.fail(status);
+                        }
+                        call.eventLoop().execute(verdict);
+                    });
+        }
+    }
+
+    private static boolean usesLease(Object request) {
+        return switch (request) {
+            case Put put -> put.lease() != 0;
+            case Txn txn ->
+                    txn.success().stream().anyMatch(RequestExecutor::usesLease)
+                            || txn.failure().stream().anyMatch(RequestExecutor::usesLease);
+            default -> request instanceof LeaseRevoke;
+        };
     }
 
     /**
@@ -128,27 +237,37 @@ public final class RequestExecutor {
      * linearizable read, because this member may not have applied a recent grant.
      */
     private void authorizeAndPropose(
+            Proposal proposal, Caller caller, PermissionCheck check, Supplier<Bytes> entry) {
+        check.run(denied -> {
+            if (denied == null) {
+                proposal.submit(caller, entry.get());
+            } else {
+                replica.read(outcome ->
+                        proposal.call()
+                                .eventLoop()
+                                .execute(() ->
+                                        authorizeAgain(outcome, proposal, caller, check, entry)));
+            }
+        });
+    }
+
+    private void authorizeAgain(
+            ReadOutcome outcome,
             Proposal proposal,
             Caller caller,
-            Supplier<@Nullable Refusal> denial,
+            PermissionCheck check,
             Supplier<Bytes> entry) {
-        if (denial.get() == null) {
-            proposal.submit(caller, entry.get());
+        if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
+            proposal.fail(EtcdError.of(reason));
             return;
         }
-        replica.read(outcome ->
-                proposal.call()
-                        .eventLoop()
-                        .execute(() -> {
-                            Refusal denied = denial.get();
-                            if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                                proposal.fail(EtcdError.of(reason));
-                            } else if (denied != null) {
-                                reject(proposal, caller, denied);
-                            } else {
-                                proposal.submit(caller, entry.get());
-                            }
-                        }));
+        check.run(denied -> {
+            if (denied == null) {
+                proposal.submit(caller, entry.get());
+            } else {
+                reject(proposal, caller, denied);
+            }
+        });
     }
 
     /**
@@ -180,7 +299,7 @@ public final class RequestExecutor {
         authorizeAndPropose(
                 authChange(call, out, toResponse),
                 caller,
-                () -> guard.checkRoot(caller),
+                next -> next.accept(guard.checkRoot(caller)),
                 () -> replica.encode(caller, command));
     }
 
@@ -244,17 +363,10 @@ public final class RequestExecutor {
     }
 
     /**
-     * Performs a linearizable read: the store first applies every write that was acknowledged
-     * before this call.
-     *
-     * @param cheap whether {@code read} may run on the event loop; otherwise it runs on the
-     *     blocking executor
+     * Runs {@code ready} once the store has every write that was acknowledged before this call. It
+     * may run on the apply thread, so it must be short. A failure goes to {@code out} instead.
      */
-    public <T extends MessageLite> void readLinearizable(
-            boolean cheap,
-            Supplier<Result> read,
-            StreamObserver<T> out,
-            Function<Result.Answer, T> toResponse) {
+    public void awaitLinearizable(StreamObserver<?> out, Runnable ready) {
         if (isLearner()) {
             out.onError(EtcdError.NOT_FOR_LEARNERS.exception());
             return;
@@ -262,9 +374,7 @@ public final class RequestExecutor {
         CallContext call = CallContext.current();
         replica.read(outcome -> {
             switch (outcome) {
-                case ReadOutcome.Ready _ ->
-                        executor(call, cheap)
-                                .execute(() -> readAndRespond(call, read, out, toResponse));
+                case ReadOutcome.Ready _ -> ready.run();
                 case ReadOutcome.Refused(Reason reason) ->
                         call.eventLoop()
                                 .execute(() -> out.onError(EtcdError.of(reason).exception()));
@@ -272,58 +382,45 @@ public final class RequestExecutor {
         });
     }
 
-    /** Performs a serializable read of this member's store, which may be stale. */
-    public <T extends MessageLite> void readSerializable(
+    /**
+     * Performs a linearizable read whose response has at most one pair.
+     *
+     * @param cheap whether {@code read} may run on the event loop, because it never waits for the
+     *     disk
+     */
+    public <T extends MessageLite> void readLinearizable(
             boolean cheap,
             Supplier<Result> read,
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
         CallContext call = CallContext.current();
-        if (cheap) {
-            readAndRespond(call, read, out, toResponse);
-        } else {
-            executor(call, false).execute(() -> readAndRespond(call, read, out, toResponse));
-        }
+        Runnable respond = () -> respond(call, read.get(), out, toResponse);
+        awaitLinearizable(
+                out,
+                () -> {
+                    if (cheap) {
+                        call.eventLoop().execute(() -> StoreReaders.runHere(call, out, respond));
+                    } else {
+                        readers.scan(call, out, respond);
+                    }
+                });
     }
 
-    private static Executor executor(CallContext call, boolean cheap) {
-        return cheap ? call.eventLoop() : call.blockingExecutor();
-    }
-
-    /**
-     * Skips the read if the client no longer waits; under overload, no client would otherwise get a
-     * response in time. A bug or a lack of memory must not leave the client waiting forever.
-     */
-    private <T extends MessageLite> void readAndRespond(
+    private <T extends MessageLite> void respond(
             CallContext call,
-            Supplier<Result> read,
+            Result result,
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
-        if (call.hasEnded()) {
-            return;
+        if (result instanceof Refusal refusal) {
+            throw EtcdError.of(refusal).exception();
         }
-        try {
-            switch (read.get()) {
-                case Refusal refusal -> out.onError(EtcdError.of(refusal).exception());
-                case Result.Answer result -> {
-                    T message = toResponse.apply(result);
-                    if (responseMemory.tryReserve(call, message.getSerializedSize())) {
-                        out.onNext(message);
-                        out.onCompleted();
-                    } else {
-                        out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
-                    }
-                }
-            }
-        } catch (StatusRuntimeException rejected) {
-            out.onError(rejected);
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            System.getLogger(RequestExecutor.class.getName())
-                    .log(System.Logger.Level.ERROR, "reading from the store failed", fault);
-            out.onError(
-                    Status.INTERNAL
-                            .withDescription(ExceptionMessages.describe(fault))
-                            .asRuntimeException());
+        T message = toResponse.apply((Result.Answer) result);
+        ResponseReservation reservation = responseMemory.newReservation(call);
+        if (!reservation.tryResize(ResponseMemory.costOfWhole(call, message.getSerializedSize()))) {
+            throw responseMemory.exhausted();
         }
+        reservation.watchWhole();
+        out.onNext(message);
+        out.onCompleted();
     }
 }

@@ -64,16 +64,21 @@ public final class ResponseMapper {
      * Inside a transaction, a header carries only the revision. The header of a nested transaction
      * is empty.
      */
+    public static ResponseHeader operationHeader(Result.Answer result) {
+        return result instanceof Result.TxnResult
+                ? ResponseHeader.getDefaultInstance()
+                : ResponseHeader.newBuilder().setRevision(result.revision()).build();
+    }
+
     private static ResponseOp operation(Result.Answer result) {
-        ResponseHeader header = ResponseHeader.newBuilder().setRevision(result.revision()).build();
+        ResponseHeader header = operationHeader(result);
         ResponseOp.Builder operation = ResponseOp.newBuilder();
         switch (result) {
             case Result.RangeResult range -> operation.setResponseRange(range(header, range));
             case Result.PutResult put -> operation.setResponsePut(put(header, put));
             case Result.DeleteResult delete ->
                     operation.setResponseDeleteRange(delete(header, delete));
-            case Result.TxnResult txn ->
-                    operation.setResponseTxn(txn(ResponseHeader.getDefaultInstance(), txn));
+            case Result.TxnResult txn -> operation.setResponseTxn(txn(header, txn));
             case Result.CompactResult _, Result.Done _ ->
                     throw new IllegalStateException(
                             "a transaction cannot contain the result " + result);

@@ -1,22 +1,42 @@
 package io.jangada.server.etcd.state;
 
-/** Derives the size limits for key-value results from this member's heap. */
-public final class ResultSizeLimits {
-    /** The share of the heap that the quota may take, so that one range can return a full store. */
-    private static final double HEAP_SHARE = 0.4;
+import io.jangada.kv.ResultBudget;
+import io.jangada.server.memory.MemoryBudget;
 
-    /** A protobuf message cannot reach 2 GiB. */
-    private static final long MESSAGE_BYTES_MAX = 2000L << 20;
+/** Derives the limits for key-value results from this member's memory. */
+public final class ResultSizeLimits {
+    /**
+     * A larger result, as {@link ResultBudget#bytesOf} counts it, stays on disk and is streamed.
+     * Every result that a session caches is smaller.
+     */
+    public static final long INLINE_BYTES_MAX = 256 << 10;
+
+    /** The heap for each pair of a result that stays on disk. */
+    public static final long INDEX_BYTES_PER_KEY = 16;
+
+    /** The same while the result is sorted. */
+    public static final long SORT_BYTES_PER_KEY = 32;
+
+    /** The share of the heap that a store in memory may take; one range can return all of it. */
+    private static final double STORE_HEAP_SHARE = 0.4;
 
     private ResultSizeLimits() {}
 
-    /** Returns the limit for all results in flight together. */
-    public static long totalBytesMax() {
-        return (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE);
+    /** Returns the memory for all responses in flight. At most half of it is direct memory. */
+    public static long responseBytesMax(MemoryBudget budget) {
+        return Math.min(budget.heapBytes() / 3, budget.directBytes() / 4 * 5);
     }
 
-    /** Returns the limit for one result, given the limit for all. */
-    public static long resultBytesMax(long totalBytesMax) {
-        return Math.min(totalBytesMax, MESSAGE_BYTES_MAX);
+    /** Returns the part of {@code responseBytesMax} that one response may take. */
+    public static long oneResponseBytesMax(long responseBytesMax) {
+        return responseBytesMax / 4 * 3;
+    }
+
+    /**
+     * Returns how much of a store in memory the results in flight may refer to. They keep it even
+     * if it is compacted meanwhile.
+     */
+    public static long referencedBytesMax(MemoryBudget budget) {
+        return (long) (budget.heapBytes() * STORE_HEAP_SHARE);
     }
 }

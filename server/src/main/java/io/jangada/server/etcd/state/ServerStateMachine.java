@@ -6,6 +6,7 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
+import io.jangada.kv.StoredPairs;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -45,7 +46,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         default void memberNamed(long index, ServerId member, String name) {}
     }
 
-    private final WriteBudgets budgets = WriteBudgets.ofHeap();
+    private final WriteBudgets budgets = WriteBudgets.ofBudget();
 
     /**
      * @param database a database that is already open
@@ -137,13 +138,29 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      */
     @Override
     public Result apply(long index, Bytes command) {
-        ResultBudget budget = budgets.next();
+        boolean onDisk = database.store().isOnDisk();
+        ResultBudget budget = budgets.next(onDisk);
         Result result = apply(index, command, budget);
         if (budget.isExceeded() && result instanceof Result.Answer incomplete) {
+            StoredPairs.release(incomplete);
             return DatabaseResultCodec.withoutResponse(incomplete);
         }
-        budgets.retain(budget);
+        budgets.retain(result, onDisk);
         return result;
+    }
+
+    @Override
+    public void releaseResult(Result result) {
+        StoredPairs.release(result);
+    }
+
+    @Override
+    public boolean isBatchFull() {
+        return budgets.isBatchFull();
+    }
+
+    public WriteBudgets writeBudgets() {
+        return budgets;
     }
 
     @Override

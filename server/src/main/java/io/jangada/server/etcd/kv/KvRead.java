@@ -1,0 +1,249 @@
+package io.jangada.server.etcd.kv;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.kv.Operation;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Range;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Store;
+import io.jangada.kv.StoredPairs;
+import io.jangada.kv.Txn;
+import io.jangada.kv.auth.Caller;
+import io.jangada.kv.auth.Guard;
+import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.ResponseMemory;
+import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.streaming.StreamedMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * One range or read-only transaction, from the store to its response. Single keys are read on the
+ * event loop if they are cached. A read that lacks memory drops its result, waits for the memory
+ * and runs again, so that a waiting read holds no pairs. Used by one thread at a time.
+ */
+final class KvRead {
+    /** A scan may collect this many keys without a reservation: few scans run at a time. */
+    static final long UNRESERVED_KEYS = 1 << 15;
+
+    /** Each attempt allows up to this many times the keys of the one before. */
+    private static final int KEYS_GROWTH = 8;
+
+    /** What a {@link ResultBudget} counts for a pair besides its key and value. */
+    private static final long COUNTED_BYTES_PER_KEY = 256;
+
+    private final KvResponder<?> responder;
+    private final CallContext call;
+    private final Operation operation;
+    private final Guard guard;
+    private final Caller caller;
+    private final ReferencedPairsLimit referenced;
+    private final boolean singleKeys;
+
+    private long keysMax = UNRESERVED_KEYS;
+    private boolean waitedToSend;
+
+    /**
+     * @param operation a valid {@link Range} or read-only {@link Txn}
+     */
+    KvRead(
+            KvResponder<?> responder,
+            Operation operation,
+            Guard guard,
+            ReferencedPairsLimit referenced) {
+        this.responder = responder;
+        this.call = responder.call;
+        this.operation = operation;
+        this.guard = guard;
+        this.caller = AuthenticationInterceptor.caller(call);
+        this.referenced = referenced;
+        this.singleKeys = readsSingleKeys(operation);
+    }
+
+    /** Starts the read from the call's event loop. */
+    void startOnEventLoop() {
+        if (singleKeys) {
+            StoreReaders.runHere(call, responder.out, () -> read(false));
+        } else {
+            responder.executor.readers().scan(call, responder.out, () -> read(true));
+        }
+    }
+
+    /** Starts the read from any thread. */
+    void start() {
+        if (singleKeys) {
+            call.eventLoop().execute(this::startOnEventLoop);
+        } else {
+            startOnEventLoop();
+        }
+    }
+
+    private void read(boolean mayBlock) {
+        Store store = responder.executor.replica().store();
+        boolean onDisk = store.isOnDisk();
+        long bytesMax =
+                onDisk
+                        ? StreamedMessage.BYTES_MAX + keysMax * COUNTED_BYTES_PER_KEY
+                        : ResultSizeLimits.referencedBytesMax(MemoryBudget.current());
+        ResultBudget budget =
+                new ResultBudget(bytesMax, onDisk ? keysMax : Long.MAX_VALUE, Long.MAX_VALUE)
+                        .streamAbove(ResultSizeLimits.INLINE_BYTES_MAX);
+        // A read has no leases, so the check does not touch the store.
+        Refusal denied = guard.checkOperation(caller, operation, store);
+        switch (denied != null ? denied : execute(store, budget, mayBlock)) {
+            case null ->
+                    responder.executor.readers().readKeys(call, responder.out, () -> read(true));
+            case Refusal refusal -> throw EtcdError.of(refusal).exception();
+            case Result.Answer incomplete when budget.isExceeded() -> {
+                StoredPairs.release(incomplete);
+                if (!onDisk) {
+                    throw tooLarge(bytesMax + " bytes");
+                }
+                if (budget.keys() <= keysMax && !sorts(operation)) {
+                    throw KvResponder.messageTooLarge();
+                }
+                allowMoreKeys(store);
+            }
+            case Result.Answer result -> respond(result, onDisk);
+        }
+    }
+
+    private @Nullable Result execute(Store store, ResultBudget budget, boolean mayBlock) {
+        if (operation instanceof Txn txn) {
+            return mayBlock ? store.txn(txn, budget) : store.tryTxn(txn, budget);
+        }
+        Range range = (Range) operation;
+        return mayBlock ? store.range(range, budget) : store.tryRange(range, budget);
+    }
+
+    private void allowMoreKeys(Store store) {
+        responder.reservation.clear();
+        long bytesPerKey = bytesPerKey(operation);
+        long limit = memory().reservationBytesMax() / bytesPerKey;
+        long fitsNow = memory().freeBytes() / bytesPerKey;
+        if (fitsNow < 2 * keysMax
+                && operation instanceof Range range
+                && PagedPairs.supports(range)) {
+            respondInPages(store, range);
+        } else if (keysMax < limit) {
+            keysMax = Math.min(limit, Math.clamp(fitsNow, 2 * keysMax, KEYS_GROWTH * keysMax));
+            readAgainWith(keysMax * bytesPerKey);
+        } else {
+            throw tooLarge(keysMax + " keys");
+        }
+    }
+
+    /** Needs no memory for each key, but reads every value twice. */
+    private void respondInPages(Store store, Range range) {
+        boolean past = range.revision() > 0;
+        Pin pin = past ? store.pin(range.revision()) : store.pin();
+        if (pin == null) {
+            throw EtcdError.COMPACTED.exception();
+        }
+        long revision = past ? store.revision() : pin.revision();
+        KvResponder.Streamed response = responder.preparePaged(pin, range, revision);
+        responder
+                .executor
+                .replica()
+                .counters()
+                .recordResult(new Result.RangeResult(revision, List.of(), false, 0));
+        responder.sendWhenReserved(response, () -> responder.out.onError(memory().exhausted()));
+    }
+
+    private void respond(Result.Answer result, boolean onDisk) {
+        if (KvResponder.isWhole(result)) {
+            long bytes = responder.wholeBytes(result);
+            if (responder.reservation.tryResize(bytes)) {
+                responder.executor.replica().counters().recordResult(result);
+                responder.sendWhole(result);
+            } else {
+                waitToSend(bytes);
+            }
+            return;
+        }
+        KvResponder.Streamed response = responder.prepareStreamed(result, onDisk);
+        if (!responder.reservation.tryResize(response.bytes())) {
+            response.message().close();
+            waitToSend(response.bytes());
+        } else if (onDisk || referenced.tryReserve(call, result)) {
+            responder.executor.replica().counters().recordResult(result);
+            responder.sendStreamed(response.message());
+        } else {
+            throw memory().exhausted();
+        }
+    }
+
+    private void waitToSend(long bytes) {
+        if (waitedToSend) {
+            throw memory().exhausted();
+        }
+        waitedToSend = true;
+        long forScan = responder.reservation.bytes();
+        responder.reservation.clear();
+        // The result may have grown by the next attempt.
+        readAgainWith(Math.max(forScan, bytes + bytes / 16));
+    }
+
+    private void readAgainWith(long bytes) {
+        responder.reservation.awaitResize(
+                bytes,
+                granted -> {
+                    if (granted) {
+                        startOnEventLoop();
+                    } else {
+                        responder.out.onError(memory().exhausted());
+                    }
+                });
+    }
+
+    private ResponseMemory memory() {
+        return responder.executor.responseMemory();
+    }
+
+    private StatusRuntimeException tooLarge(String limit) {
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription(
+                        ("etcdserver: the response exceeds this member's limit of %s; read fewer"
+                                        + " keys at a time, or %s")
+                                .formatted(limit, memory().advice()))
+                .asRuntimeException();
+    }
+
+    private static long bytesPerKey(Operation operation) {
+        return sorts(operation)
+                ? ResultSizeLimits.SORT_BYTES_PER_KEY
+                : ResultSizeLimits.INDEX_BYTES_PER_KEY;
+    }
+
+    private static boolean sorts(Operation operation) {
+        return operation instanceof Txn txn
+                ? txn.success().stream().anyMatch(KvRead::sorts)
+                        || txn.failure().stream().anyMatch(KvRead::sorts)
+                : operation instanceof Range range && !range.sort().isByKey();
+    }
+
+    private static boolean readsSingleKeys(Operation operation) {
+        return operation instanceof Txn txn
+                ? txn.compares().stream().allMatch(compare -> compare.span().isSingleKey())
+                        && areSingleKeys(txn.success())
+                        && areSingleKeys(txn.failure())
+                : isSingleKey(operation);
+    }
+
+    private static boolean areSingleKeys(List<Operation> operations) {
+        return operations.stream().allMatch(KvRead::isSingleKey);
+    }
+
+    private static boolean isSingleKey(Operation operation) {
+        return operation instanceof Range range && range.span().isSingleKey();
+    }
+}

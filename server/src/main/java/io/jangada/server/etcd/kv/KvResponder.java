@@ -1,0 +1,153 @@
+package io.jangada.server.etcd.kv;
+
+import com.google.protobuf.Message;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.StoredPairs;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.ResponseMemory;
+import io.jangada.server.etcd.rpc.ResponseReservation;
+import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.streaming.MessageLayout;
+import io.jangada.server.streaming.StreamedMessage;
+
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * Turns the result of one unary call into its response: a protobuf object if it is small, and
+ * otherwise a streamed message. Used by one thread at a time.
+ */
+final class KvResponder<T extends Message> {
+    final CallContext call = CallContext.current();
+    final RequestExecutor executor;
+    final StreamObserver<T> out;
+    final ResponseReservation reservation;
+
+    private final BiFunction<ResponseHeader, Result.Answer, T> toMessage;
+
+    /** A response that is ready to be sent once {@code bytes} are reserved for it. */
+    record Streamed(StreamedMessage message, long bytes) {}
+
+    KvResponder(
+            RequestExecutor executor,
+            StreamObserver<T> out,
+            BiFunction<ResponseHeader, Result.Answer, T> toMessage) {
+        this.executor = executor;
+        this.out = out;
+        this.toMessage = toMessage;
+        this.reservation = executor.responseMemory().newReservation(call);
+    }
+
+    /** Returns whether the response to {@code result} is sent as one object. */
+    static boolean isWhole(Result result) {
+        return ResultBudget.bytesOf(result) <= ResultSizeLimits.INLINE_BYTES_MAX;
+    }
+
+    /** Returns the memory to reserve for {@link #sendWhole}. */
+    long wholeBytes(Result result) {
+        return ResponseMemory.costOfWhole(call, ResultMemory.loadedBytes(result));
+    }
+
+    void sendWhole(Result.Answer result) {
+        T message = toMessage.apply(executor.header(result.revision()), result);
+        reservation.watchWhole();
+        out.onNext(message);
+        out.onCompleted();
+    }
+
+    /**
+     * Measures the response, which takes time in proportion to its keys. The message takes over
+     * {@code result}, which is released if this method throws.
+     *
+     * @throws StatusRuntimeException if the response is too large for a protobuf message
+     */
+    Streamed prepareStreamed(Result.Answer result, boolean onDisk) {
+        return prepare(
+                () -> ResultLayout.of(executor.header(result.revision()), result),
+                ResultMemory.heapBytes(result, onDisk),
+                () -> StoredPairs.release(result));
+    }
+
+    /**
+     * Like {@link #prepareStreamed}, for a range that is read from {@code pin} in pages. It reads
+     * the whole range.
+     */
+    Streamed preparePaged(Pin pin, Range range, long headerRevision) {
+        Supplier<MessageLayout> layout =
+                () -> {
+                    long total = pin.range(Range.of(range.span()).withCountOnly()).count();
+                    long count = range.limit() > 0 ? Math.min(range.limit(), total) : total;
+                    if (count > Integer.MAX_VALUE) {
+                        throw messageTooLarge();
+                    }
+                    RangeResponse rest =
+                            RangeResponse.newBuilder()
+                                    .setHeader(executor.header(headerRevision))
+                                    .setMore(count < total)
+                                    .setCount(total)
+                                    .build();
+                    return ResultLayout.range(rest, new PagedPairs(pin, range, (int) count));
+                };
+        return prepare(layout, PagedPairs.PAGE_BYTES, pin::close);
+    }
+
+    private Streamed prepare(Supplier<MessageLayout> measure, long heldBytes, Runnable release) {
+        try {
+            MessageLayout layout = measure.get();
+            if (layout.bytes() > StreamedMessage.BYTES_MAX) {
+                throw messageTooLarge();
+            }
+            return new Streamed(
+                    new StreamedMessage(
+                            layout, executor.readers().executor(), StoreReaders::statusOf, release),
+                    heldBytes + StreamedMessage.workingBytes(layout, call.isJson()));
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            release.run();
+            throw failure;
+        }
+    }
+
+    static StatusRuntimeException messageTooLarge() {
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription(
+                        "etcdserver: the response exceeds the 2 GiB of a protobuf message; read"
+                                + " fewer keys at a time, or use RangeStream")
+                .asRuntimeException();
+    }
+
+    /**
+     * Sends the response once there is memory for it, or else releases it and runs {@code giveUp}.
+     */
+    void sendWhenReserved(Streamed response, Runnable giveUp) {
+        StreamedMessage message = response.message();
+        call.whenEnded(message::close);
+        reservation.awaitResize(
+                response.bytes(),
+                granted -> {
+                    if (granted) {
+                        sendStreamed(message);
+                    } else {
+                        message.close();
+                        giveUp.run();
+                    }
+                });
+    }
+
+    void sendStreamed(StreamedMessage message) {
+        reservation.watchStreamed(message);
+        message.sendTo(out);
+        out.onCompleted();
+    }
+}

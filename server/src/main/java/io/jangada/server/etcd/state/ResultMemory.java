@@ -1,0 +1,97 @@
+package io.jangada.server.etcd.state;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.StoredPairs;
+
+import java.util.List;
+
+/** Tells what a result holds on the heap and what it has left on disk. */
+public final class ResultMemory {
+    /** The result of one operation, and its part of the response. */
+    private static final long ANSWER_BYTES = 128;
+
+    /** A pair of a store in memory is the store's own object, or a copy without the value. */
+    private static final long SHARED_PAIR_BYTES = 8;
+
+    private ResultMemory() {}
+
+    /** Returns the size of a result with all its pairs loaded. */
+    public static long loadedBytes(Result result) {
+        return ResultBudget.bytesOf(result) + ANSWER_BYTES * answers(result);
+    }
+
+    private static long answers(Result result) {
+        long count = 1;
+        if (result instanceof Result.TxnResult txn) {
+            for (Result.Answer inner : txn.results()) {
+                count += answers(inner);
+            }
+        }
+        return count;
+    }
+
+    /**
+     * Returns the heap that only {@code result} holds.
+     *
+     * @param onDisk whether it comes from a store on disk, with which it shares no objects
+     */
+    public static long heapBytes(Result result, boolean onDisk) {
+        if (result instanceof Result.TxnResult txn) {
+            long sum = ANSWER_BYTES;
+            for (Result.Answer inner : txn.results()) {
+                sum += heapBytes(inner, onDisk);
+            }
+            return sum;
+        }
+        List<KeyValue> pairs = pairs(result);
+        if (pairs instanceof StoredPairs stored) {
+            return ANSWER_BYTES + stored.heapBytes();
+        }
+        return ANSWER_BYTES
+                + (onDisk ? ResultBudget.bytesOf(result) : SHARED_PAIR_BYTES * pairs.size());
+    }
+
+    /** Returns whether {@code result} has pairs on disk, and so must be released. */
+    public static boolean hasStoredPairs(Result result) {
+        return result instanceof Result.TxnResult txn
+                ? txn.results().stream().anyMatch(ResultMemory::hasStoredPairs)
+                : pairs(result) instanceof StoredPairs;
+    }
+
+    /** Returns a copy with all pairs on the heap. It may wait for the disk. */
+    public static Result.Answer load(Result.Answer result) {
+        return switch (result) {
+            case Result.RangeResult range ->
+                    new Result.RangeResult(
+                            range.revision(),
+                            List.copyOf(range.kvs()),
+                            range.more(),
+                            range.count());
+            case Result.DeleteResult delete ->
+                    new Result.DeleteResult(
+                            delete.revision(), delete.deleted(), List.copyOf(delete.prevs()));
+            case Result.TxnResult txn ->
+                    new Result.TxnResult(
+                            txn.revision(),
+                            txn.succeeded(),
+                            txn.results().stream().map(ResultMemory::load).toList());
+            case Result.PutResult _, Result.CompactResult _, Result.Done _ -> result;
+        };
+    }
+
+    private static List<KeyValue> pairs(Result result) {
+        return switch (result) {
+            case Result.RangeResult range -> range.kvs();
+            case Result.DeleteResult delete -> delete.prevs();
+            case Result.PutResult _,
+                    Result.TxnResult _,
+                    Result.CompactResult _,
+                    Result.Done _,
+                    Refusal _ ->
+                    List.of();
+        };
+    }
+}

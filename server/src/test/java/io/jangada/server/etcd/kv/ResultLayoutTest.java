@@ -1,0 +1,173 @@
+package io.jangada.server.etcd.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+
+import io.grpc.Status;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.kv.Command;
+import io.jangada.kv.DeleteRange;
+import io.jangada.kv.Key;
+import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Put;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.Txn;
+import io.jangada.kv.Value;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.streaming.JsonEncoding;
+import io.jangada.server.streaming.MessageLayout;
+import io.jangada.server.streaming.PieceWriter;
+import io.jangada.server.streaming.StreamedMessage;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** A streamed response has the bytes that protobuf and its JSON printer give for the whole. */
+final class ResultLayoutTest {
+    private static final ResponseHeader HEADER =
+            ResponseHeader.newBuilder().setClusterId(-1).setRevision(300).setRaftTerm(2).build();
+    private static final long LEASE = -7;
+    private static final Range ALL = Range.of(Span.ALL);
+
+    /** Around the steps of a varint, and above a piece. */
+    private static final int[] VALUE_BYTES = {0, 1, 105, 127, 128, 16_383, 16_384, 140_000};
+
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+
+    @AfterEach
+    void stopThread() {
+        thread.shutdownNow();
+    }
+
+    private static Store filled(boolean onDisk) {
+        Store store =
+                onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
+        Result _ = store.apply(new LeaseGrant(LEASE, 100), Long.MAX_VALUE);
+        Random random = new Random(1);
+        for (int i = 0; i < 200; i++) {
+            byte[] value = new byte[i >= 184 ? VALUE_BYTES[i % 8] : random.nextInt(200)];
+            random.nextBytes(value);
+            Put put =
+                    new Put(
+                            Key.of("k" + i % 150),
+                            Value.copyOf(ByteBuffer.wrap(value)),
+                            i % 3 == 0 ? LEASE : 0,
+                            false,
+                            false,
+                            false);
+            assertThat(store.apply(put, Long.MAX_VALUE)).isInstanceOf(Result.PutResult.class);
+        }
+        return store;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyKindOfResultIsEncodedAsAWhole(boolean onDisk) throws Exception {
+        Store store = filled(onDisk);
+        Range none = Range.of(Span.of(Key.of("absent")));
+        for (Range range :
+                List.of(ALL, ALL.limit(7), ALL.withKeysOnly(), ALL.withCountOnly(), none)) {
+            Result.RangeResult result = (Result.RangeResult) store.range(range, streaming());
+            assertSameEncoding(
+                    ResultLayout.of(HEADER, result), ResponseMapper.range(HEADER, result));
+        }
+
+        Put withPrevious = new Put(Key.of("k41"), Value.EMPTY, 0, true, false, false);
+        Txn empty = new Txn(List.of(), List.of(), List.of());
+        Txn inner = new Txn(List.of(), List.of(ALL, empty, withPrevious), List.of());
+        DeleteRange some = new DeleteRange(new Span(Key.of("k1"), Key.of("k2")), true);
+        Result.TxnResult txn =
+                (Result.TxnResult)
+                        apply(
+                                store,
+                                new Txn(
+                                        List.of(),
+                                        List.of(
+                                                none,
+                                                inner,
+                                                Put.of(Key.of("new"), Value.EMPTY),
+                                                some,
+                                                ALL),
+                                        List.of()));
+        assertThat(ResultMemory.hasStoredPairs(txn)).isEqualTo(onDisk);
+        assertSameEncoding(ResultLayout.of(HEADER, txn), ResponseMapper.txn(HEADER, txn));
+
+        Result.PutResult put = (Result.PutResult) apply(store, withPrevious);
+        assertSameEncoding(ResultLayout.of(HEADER, put), ResponseMapper.put(HEADER, put));
+
+        Result.DeleteResult delete =
+                (Result.DeleteResult) apply(store, new DeleteRange(Span.ALL, true));
+        assertSameEncoding(ResultLayout.of(HEADER, delete), ResponseMapper.delete(HEADER, delete));
+    }
+
+    @Test
+    void rangeInPagesIsEncodedAsAWhole() throws Exception {
+        try (Pin pin = filled(true).pin()) {
+            for (Range range : List.of(ALL, ALL.limit(120), ALL.withKeysOnly())) {
+                Result.RangeResult result = pin.range(range);
+                RangeResponse whole = ResponseMapper.range(HEADER, result);
+                assertSameEncoding(
+                        ResultLayout.range(
+                                whole.toBuilder().clearKvs().build(),
+                                new PagedPairs(pin, range, result.kvs().size())),
+                        whole);
+            }
+        }
+    }
+
+    private static ResultBudget streaming() {
+        return ResultBudget.unlimited().streamAbove(0);
+    }
+
+    private static Result apply(Store store, Command command) {
+        return store.apply(command, Long.MAX_VALUE, streaming());
+    }
+
+    private void assertSameEncoding(MessageLayout layout, Message whole) throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PieceWriter.Sink sink =
+                (piece, _, _) -> {
+                    out.writeBytes(piece);
+                    return CompletableFuture.completedFuture(true);
+                };
+        byte[] encoded = whole.toByteArray();
+        assertThat(PieceWriter.writeGrpc(message(layout), thread, sink).get()).isEqualTo(Status.OK);
+        assertThat(out.toByteArray())
+                .isEqualTo(
+                        ByteBuffer.allocate(5 + encoded.length)
+                                .put((byte) 0)
+                                .putInt(encoded.length)
+                                .put(encoded)
+                                .array());
+
+        out.reset();
+        assertThat(PieceWriter.writeJson("<", message(layout), ">", thread, sink).get())
+                .isEqualTo(Status.OK);
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .isEqualTo('<' + JsonEncoding.PRINTER.print(whole) + '>');
+    }
+
+    private StreamedMessage message(MessageLayout layout) {
+        return new StreamedMessage(layout, thread, Status::fromThrowable, () -> {});
+    }
+}

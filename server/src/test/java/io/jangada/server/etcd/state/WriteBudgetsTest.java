@@ -1,0 +1,104 @@
+package io.jangada.server.etcd.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.database.DatabaseResultCodec;
+import io.jangada.kv.Key;
+import io.jangada.kv.Operation;
+import io.jangada.kv.Put;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.StoredPairs;
+import io.jangada.kv.Txn;
+import io.jangada.kv.Value;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+final class WriteBudgetsTest {
+    private static final Range ALL = Range.of(Span.ALL);
+
+    private static Store filled(boolean onDisk, int keys, int valueBytes) {
+        Store store =
+                onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
+        Value value = Value.of("v".repeat(valueBytes));
+        for (int i = 0; i < keys; i++) {
+            Result _ = store.apply(Put.of(Key.of("k" + i), value), Long.MAX_VALUE);
+        }
+        return store;
+    }
+
+    private static boolean fits(Store store, Range range, ResultBudget budget) {
+        StoredPairs.release(store.range(range, budget));
+        return !budget.isExceeded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resultsOfOneBatchShareTheFreeMemory(boolean onDisk) {
+        Store store = filled(onDisk, 600, 0);
+        long free = 700 * (onDisk ? ResultSizeLimits.SORT_BYTES_PER_KEY : 8);
+        WriteBudgets budgets = new WriteBudgets(Long.MAX_VALUE, () -> free);
+        assertThat(fits(store, ALL, budgets.next(onDisk))).isTrue();
+        budgets.retain(store.range(ALL), onDisk);
+        assertThat(fits(store, ALL, budgets.next(onDisk))).isFalse();
+        budgets.endBatch();
+        assertThat(fits(store, ALL, budgets.next(onDisk))).isTrue();
+    }
+
+    @Test
+    void memberWithoutFreeMemoryLoadsEveryResultThatASessionCaches() {
+        Store store = filled(true, DatabaseResultCodec.PAIRS_MAX, 110);
+        ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
+        Result result = store.range(ALL, budget);
+
+        assertThat(budget.isExceeded()).isFalse();
+        assertThat(ResultMemory.hasStoredPairs(result)).isFalse();
+        assertThat(DatabaseResultCodec.INSTANCE.isCacheable(result)).isTrue();
+    }
+
+    @Test
+    void sessionJudgesAStoredResultWithoutReadingIt() {
+        Result result =
+                filled(true, 4, 100_000).range(ALL, new WriteBudgets(0, () -> 0).next(true));
+        StoredPairs.release(result); // A read would now throw.
+
+        assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
+        assertThat(DatabaseResultCodec.INSTANCE.isCacheable(result)).isFalse();
+    }
+
+    @Test
+    void previousValuesOfPutsFillTheBatchAndTheFreeMemory() {
+        Store store = filled(true, 6, 1 << 20);
+        WriteBudgets budgets = new WriteBudgets(0, () -> 4 << 20);
+
+        ResultBudget first = budgets.next(true);
+        budgets.retain(store.apply(overwrite(0, 2), Long.MAX_VALUE, first), true);
+        assertThat(first.isExceeded()).isFalse();
+        assertThat(budgets.isBatchFull()).isTrue();
+        budgets.endBatch();
+        assertThat(budgets.isBatchFull()).isFalse();
+
+        ResultBudget second = budgets.next(true);
+        Result incomplete = store.apply(overwrite(2, 6), Long.MAX_VALUE, second);
+        assertThat(second.isExceeded()).isTrue();
+        assertThat(ResultBudget.bytesOf(incomplete)).isLessThan(4 << 20);
+    }
+
+    private static Txn overwrite(int from, int to) {
+        List<Operation> puts =
+                IntStream.range(from, to)
+                        .<Operation>mapToObj(
+                                i -> new Put(Key.of("k" + i), Value.EMPTY, 0, true, false, false))
+                        .toList();
+        return new Txn(List.of(), puts, List.of());
+    }
+}
