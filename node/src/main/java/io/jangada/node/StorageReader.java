@@ -12,6 +12,7 @@ import io.jangada.raft.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reads what an {@link Inspection} leaves out of a stopped member's directory: the boots, the state
@@ -64,13 +65,23 @@ public final class StorageReader {
      */
     public boolean loadNewestSnapshot(StateMachine<?> machine, Consumer<Finding> findings)
             throws IOException {
+        return load(machine::restorer, findings);
+    }
+
+    /** Like {@link #loadNewestSnapshot}, for a restorer that need not belong to a state machine. */
+    public boolean readNewestSnapshot(Loader restorer, Consumer<Finding> findings)
+            throws IOException {
+        return load(() -> restorer, findings);
+    }
+
+    private boolean load(Supplier<Loader> restorer, Consumer<Finding> findings) throws IOException {
         if (inspection.snapshots().isEmpty()) {
             return false;
         }
         Manifest newest = inspection.snapshots().getLast();
         boolean full = checkpointIndex() == 0;
         try {
-            Loader loader = Loader.ofMember(full ? machine.restorer() : Loader.whole(none -> {}));
+            Loader loader = Loader.ofMember(full ? restorer.get() : Loader.whole(none -> {}));
             if (inspection.readSnapshot(disk, newest, loader::take)) {
                 loader.end();
                 return full;

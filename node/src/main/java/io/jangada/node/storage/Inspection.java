@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  *     read
  * @param prevTerm the term of the entry before {@code log}
  * @param usable the last entry that the member could continue from on its own: suspect entries do
- *     not count, and a snapshot may replace the log; null if the log was not read
+ *     not count, and a snapshot or a durable state machine may be ahead of the log; null if the log
+ *     was not read
  * @param members the latest readable cluster configuration; null if that is the initial one
  * @param hides whether a later configuration exists, or may exist, that cannot be read
  * @param snapshots the usable snapshots and {@linkplain #isCheckpoint checkpoints}, oldest first
@@ -192,6 +193,14 @@ public record Inspection(
 
     /** The last entry that {@link RecoveryWriter} would keep if no peer could resend anything. */
     private static Place usable(RecoveryReader reader) {
+        Place logged = usableInLog(reader);
+        MachinePosition machine = reader.machinePosition();
+        return machine != null && machine.index() > logged.index()
+                ? new Place(machine.index(), machine.term())
+                : logged;
+    }
+
+    private static Place usableInLog(RecoveryReader reader) {
         WalReplayer replay = reader.replay();
         Entries log = replay.log();
         long index = Math.min(log.last(), replay.suspectFrom() - 1);

@@ -116,6 +116,10 @@ final class RecoveryReader {
         machine = position;
     }
 
+    @Nullable MachinePosition machinePosition() {
+        return machine;
+    }
+
     /**
      * Refuses a state machine that has applied entries although this member never has. Every
      * snapshot but a seed, and every entry of a sole member, follows a durable term.

@@ -27,6 +27,7 @@ public final class Repair {
 
     private final Disk disk;
     private final boolean alone;
+    private final @Nullable MachinePosition machine;
     private final List<String> files;
     private final RecoveryReader reader;
     private final List<String> damages = new ArrayList<>();
@@ -35,11 +36,16 @@ public final class Repair {
     private boolean snapshotLost;
     private boolean voteLost;
 
-    private Repair(Disk disk, boolean alone, List<String> files) {
+    private Repair(Disk disk, boolean alone, @Nullable MachinePosition machine) throws IOException {
+        disk.lock("a repair");
         this.disk = disk;
         this.alone = alone;
-        this.files = files;
+        this.machine = machine;
+        this.files = disk.list();
         this.reader = new RecoveryReader(disk, files, new FindingCollector());
+        if (machine != null) {
+            reader.setMachinePosition(machine);
+        }
     }
 
     /**
@@ -74,19 +80,36 @@ public final class Repair {
      */
     public static Plan plan(Disk disk, @Nullable Identity expected, boolean alone)
             throws IOException {
-        disk.lock("a repair");
-        Repair repair = new Repair(disk, alone, disk.list());
-        return repair.analyze(expected);
+        return new Repair(disk, alone, null).analyze(expected);
+    }
+
+    /**
+     * Like {@link #plan(Disk, Identity, boolean)}, for a member whose {@code DurableStateMachine}
+     * is at {@code machine}. The entries that the machine has stored count as kept.
+     */
+    public static Plan plan(
+            Disk disk, @Nullable Identity expected, boolean alone, MachinePosition machine)
+            throws IOException {
+        return new Repair(disk, alone, machine).analyze(expected);
     }
 
     /** Works out a repair like {@link #plan} and carries it out, if one is needed and possible. */
     public static Plan carryOut(Disk disk, @Nullable Identity expected, boolean alone)
             throws IOException {
-        disk.lock("a repair");
-        Repair repair = new Repair(disk, alone, disk.list());
-        Plan plan = repair.analyze(expected);
+        return new Repair(disk, alone, null).analyzeAndCarryOut(expected);
+    }
+
+    /** Like {@link #carryOut(Disk, Identity, boolean)}, with a {@code DurableStateMachine}. */
+    public static Plan carryOut(
+            Disk disk, @Nullable Identity expected, boolean alone, MachinePosition machine)
+            throws IOException {
+        return new Repair(disk, alone, machine).analyzeAndCarryOut(expected);
+    }
+
+    private Plan analyzeAndCarryOut(@Nullable Identity expected) throws IOException {
+        Plan plan = analyze(expected);
         if (plan.impossible == null && !plan.damages.isEmpty()) {
-            repair.carryOut();
+            carryOut();
         }
         return plan;
     }
@@ -130,6 +153,7 @@ public final class Repair {
         Manifest newest = reader.snapshotInventory().newest();
         long kept = snapshotLost ? 0 : reader.replay().log().last();
         kept = newest == null ? kept : Math.max(kept, newest.index());
+        kept = machine == null ? kept : Math.max(kept, machine.index());
         List<String> aside = new ArrayList<>(discardedSegments());
         WalSegmentScan last = segmentToRebuild();
         if (last != null) {
@@ -296,6 +320,7 @@ public final class Repair {
         Entries log = reader.replay().log();
         Manifest newest = reader.snapshotInventory().newest();
         long term = log.isEmpty() ? reader.replay().prevTerm() : log.term(log.last());
+        term = machine == null ? term : Math.max(term, machine.term());
         long later = 1 + Math.max(term, newest == null ? 0 : newest.term());
         VoteFile.Content content = new VoteFile.Content(new HardState(later, null), 0);
         DualCopyFile.create(disk, VoteFile.FILE, VoteFile.toContents(storageId, seen + 1, content));
