@@ -92,6 +92,7 @@ final class EngineRestorer implements Loader, AutoCloseable {
                                         header.revision(),
                                         header.compactRevision(),
                                         header.full()),
+                        new ParkedEventOrders(engine),
                         (store, auth, ignored) ->
                                 complete(new DatabaseEngine(engine, store), auth));
         logical.take(first);

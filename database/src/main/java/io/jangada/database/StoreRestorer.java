@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -26,10 +27,34 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         void restored(Store store, AuthStore auth, boolean hasEventOrders);
     }
 
+    /** Holds the event orders, which precede the header. */
+    interface EventOrderQueue {
+        void add(EventOrder order);
+
+        /** Passes all orders on, in the order in which they were added. */
+        void drainTo(Consumer<EventOrder> target);
+    }
+
+    private static final class HeapQueue implements EventOrderQueue {
+        private final List<EventOrder> orders = new ArrayList<>();
+
+        @Override
+        public void add(EventOrder order) {
+            orders.add(order);
+        }
+
+        @Override
+        public void drainTo(Consumer<EventOrder> target) {
+            orders.forEach(target);
+            orders.clear();
+        }
+    }
+
     private final Function<StoreSnapshotHeader, Assembly> assemblies;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
-    private final List<EventOrder> eventOrders = new ArrayList<>();
+    private final EventOrderQueue eventOrders;
+    private boolean hasEventOrders;
     private AuthStore.State auth = AuthStore.State.INITIAL;
     private @Nullable Assembly assembly;
 
@@ -37,10 +62,15 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     StoreRestorer(Callback callback) {
         this(
                 header -> new Assembly(header.revision(), header.compactRevision(), header.full()),
+                new HeapQueue(),
                 callback);
     }
 
-    StoreRestorer(Function<StoreSnapshotHeader, Assembly> assemblies, Callback callback) {
+    StoreRestorer(
+            Function<StoreSnapshotHeader, Assembly> assemblies,
+            EventOrderQueue eventOrders,
+            Callback callback) {
+        this.eventOrders = eventOrders;
         this.assemblies = assemblies;
         this.callback = callback;
     }
@@ -52,6 +82,7 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     @Override
     public void eventOrder(EventOrder order) {
+        hasEventOrders = true;
         eventOrders.add(order);
     }
 
@@ -65,7 +96,7 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         Assembly started = assemblies.apply(header);
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());
-        eventOrders.forEach(started::add);
+        eventOrders.drainTo(started::add);
         assembly = started;
     }
 
@@ -82,7 +113,7 @@ final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     @Override
     public void end() {
         reader.end();
-        callback.restored(requireAssembly().end(), new AuthStore(auth), !eventOrders.isEmpty());
+        callback.restored(requireAssembly().end(), new AuthStore(auth), hasEventOrders);
     }
 
     private Assembly requireAssembly() {
