@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /**
  * One engine with its store, and the records that the database keeps beside the store: the
@@ -64,13 +65,18 @@ final class DatabaseEngine {
 
     /** Opens an engine that some member has committed to. */
     static DatabaseEngine open(StorageEngine engine, long cacheBytes) {
+        return open(engine, () -> Store.open(engine, cacheBytes));
+    }
+
+    /** Calls {@code openStore} once the engine is known to have this release's format. */
+    static DatabaseEngine open(StorageEngine engine, Supplier<Store> openStore) {
         FieldDecoder from = decoder(engine, POSITION_KEY, "position");
         int format = from.oneByte();
         if (format != FORMAT) {
             throw EngineException.failure(
                     "the store has format " + format + ", but this release reads " + FORMAT, null);
         }
-        DatabaseEngine opened = new DatabaseEngine(engine, Store.open(engine, cacheBytes));
+        DatabaseEngine opened = new DatabaseEngine(engine, openStore.get());
         opened.position = new Position(from.unsigned(), from.unsigned());
         from.requireEnd();
         return opened;

@@ -69,6 +69,16 @@ public final class Inspection {
     }
 
     /**
+     * Whether a snapshot consists of a storage engine's files, which this class cannot read.
+     *
+     * @param start the snapshot's first bytes; false is certain only if there are at least five
+     */
+    public static boolean isEngineSnapshot(Bytes start) {
+        Bytes marker = CheckpointImage.MARKER;
+        return start.size() >= marker.size() && start.slice(0, marker.size()).equals(marker);
+    }
+
+    /**
      * Parses the next piece of the snapshot; pieces may end at any byte.
      *
      * @throws IllegalArgumentException if the snapshot is malformed

@@ -11,6 +11,8 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,7 +23,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** {@code verify} and {@code repair}, on the data of members that ran in this JVM. */
@@ -29,11 +33,20 @@ import java.util.stream.Stream;
 final class VerifyAndRepairTest {
     private static final String EXISTING = "--initial-cluster-state=existing";
 
+    private static final String IN_MEMORY = "--max-cluster-version=1";
+    private static final String SNAPSHOTS = "--snapshot-count=8";
+    private static final String COMPACTING = "--snapshot-catchup-entries=0";
+
     @TempDir private Path data;
 
-    /** Writes {@code keys} keys and stops the member. With flags, it waits for a snapshot first. */
+    /**
+     * Writes {@code keys} keys and stops the member. With snapshots, it waits for a snapshot first.
+     */
     private void run(int keys, String... flags) throws Exception {
         try (TestMember member = TestMember.start(data, flags)) {
+            if (!List.of(flags).contains(IN_MEMORY)) {
+                member.awaitLatestClusterVersion();
+            }
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(member.channel());
             for (int i = 1; i <= keys; i++) {
                 kv.put(
@@ -42,7 +55,7 @@ final class VerifyAndRepairTest {
                                 .setValue(ByteString.copyFromUtf8("some value"))
                                 .build());
             }
-            if (flags.length > 0) {
+            if (List.of(flags).contains(SNAPSHOTS)) {
                 MetricsScrape.await(member, "jangada_snapshot_index", index -> index > 0);
             }
         }
@@ -112,7 +125,7 @@ final class VerifyAndRepairTest {
 
     @Test
     void verifySummarizesIntactDirectoryWithoutChangingIt() throws Exception {
-        run(20, "--snapshot-count=8", "--snapshot-catchup-entries=0");
+        run(20, SNAPSHOTS, COMPACTING, IN_MEMORY);
         Map<String, String> before = contents();
         CommandResult result = CommandResult.run("verify", "--black-box", data.toString());
         assertThat(result.err()).isEmpty();
@@ -142,6 +155,155 @@ final class VerifyAndRepairTest {
     }
 
     @Test
+    void verifyReportsTheStoreWithoutChangingIt() throws Exception {
+        run(20, SNAPSHOTS);
+        Map<String, String> before = contents();
+        CommandResult result = CommandResult.run("verify", data.toString());
+        assertThat(result.err()).isEmpty();
+        assertThat(result.exit()).as(result.out()).isZero();
+        assertThat(result.out())
+                .containsPattern(
+                        "  store          20 keys at revision 21, up to index 2[0-9] of term"
+                                + " [0-9]+, [1-9][0-9]+ bytes on disk\n")
+                .contains("  revision       21 in the store\n");
+        assertThat(CommandResult.run("verify", "-w", "json", data.toString()).out())
+                .containsPattern("\"store_index\":2[0-9],\"store_revision\":21,\"store_keys\":20,");
+        assertThat(CommandResult.run("repair", "--yes", data.toString()).out())
+                .contains("nothing to repair");
+        assertThat(contents()).isEqualTo(before);
+    }
+
+    /** Writes values that a start does not read, and that fill a table. */
+    private static void writeValues(TestMember member, int count, int bytes) {
+        member.awaitLatestClusterVersion();
+        byte[] value = new byte[bytes];
+        new Random(1).nextBytes(value);
+        for (int i = 0; i < count; i++) {
+            KVGrpc.newBlockingStub(member.channel())
+                    .put(
+                            PutRequest.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8("key-" + i))
+                                    .setValue(ByteString.copyFrom(value))
+                                    .build());
+        }
+    }
+
+    @Test
+    void corruptStoreIsNamedAndRebuiltFromACompleteLog() throws Exception {
+        try (TestMember member = TestMember.start(data)) {
+            writeValues(member, 5, 20_000);
+        }
+        String table = StoreFiles.corruptValues(data);
+        Map<String, String> before = contents();
+        CommandResult verify = CommandResult.run("verify", data.toString());
+        assertThat(verify.exit()).isEqualTo(1);
+        assertThat(verify.out())
+                .containsPattern("  DAMAGED        store: .*" + table)
+                .contains("the server will stop as soon as it reads the corrupt data");
+        CommandResult dryRun = CommandResult.run("repair", data.toString());
+        assertThat(dryRun.exit()).isEqualTo(1);
+        assertThat(dryRun.out())
+                .contains(table, "no entry: the member rebuilds the store from its log\n");
+        assertThat(contents()).isEqualTo(before);
+
+        CommandResult done = CommandResult.run("repair", "--yes", data.toString());
+        assertThat(done.exit()).as(done.err()).isZero();
+        assertThat(data.resolve("store/corrupt").resolve(table)).exists();
+        assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
+        assertThat(count()).isEqualTo(5);
+    }
+
+    @Test
+    void soleMemberWithCompactedLogCannotDoWithoutItsStore() throws Exception {
+        try (TestMember member = TestMember.start(data, SNAPSHOTS, COMPACTING)) {
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            Path oldest;
+            try (Stream<Path> files = Files.list(data.resolve("member"))) {
+                oldest =
+                        files.filter(file -> (file + "").contains("/segment-"))
+                                .sorted()
+                                .findFirst()
+                                .orElseThrow();
+            }
+            while (Files.exists(oldest)) {
+                assertThat(System.nanoTime()).as("the time to compact").isLessThan(deadline);
+                writeValues(member, 1, 1 << 20);
+            }
+        }
+        String table = StoreFiles.corruptValues(data);
+        CommandResult repair = CommandResult.run("repair", "--yes", data.toString());
+        assertThat(repair.exit()).as(repair.out()).isEqualTo(1);
+        assertThat(repair.out()).contains(table);
+        assertThat(repair.err()).contains("cannot be repaired");
+        assertThat(data.resolve("store/corrupt")).doesNotExist();
+
+        StoreFiles.delete(data);
+        CommandResult verify = CommandResult.run("verify", data.toString());
+        assertThat(verify.exit()).isEqualTo(1);
+        assertThat(verify.out())
+                .contains("has stored the entries up to index 0", "refuse to start");
+        assertThat(data.resolve("store")).doesNotExist();
+    }
+
+    @Test
+    void memberWithPeersSetsItsCorruptStoreAsideWithoutForce() throws Exception {
+        List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
+        String slow = "--election-timeout=1000";
+        try (TestMember first = TestMember.launch(data, ports, 0, slow);
+                TestMember second = TestMember.launch(data, ports, 1, slow)) {
+            first.awaitReady();
+            second.awaitReady();
+            writeValues(first, 5, 20_000);
+        }
+        Path member = data.resolve("m0");
+        String table = StoreFiles.corruptValues(member);
+        assertThat(CommandResult.run("verify", "-w", "json", member.toString()).out())
+                .contains("\"damaged\":true,\"starts\":true,", table, "jangada repair --yes");
+        CommandResult done = CommandResult.run("repair", "--yes", member.toString());
+        assertThat(done.exit()).as(done.err()).isZero();
+        assertThat(member.resolve("store/corrupt").resolve(table)).exists();
+        try (TestMember first = TestMember.launch(data, ports, 0, slow);
+                TestMember _ = TestMember.launch(data, ports, 1, slow)) {
+            first.awaitReady();
+            assertThat(first.replica().store().keys()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void verifyRefusesTheStoreOfAnotherDirectory(@TempDir Path other) throws Exception {
+        run(1);
+        try (TestMember member = TestMember.start(other)) {
+            writeValues(member, 1, 1);
+        }
+        StoreFiles.delete(data);
+        Files.move(other.resolve("store"), data.resolve("store"));
+        CommandResult verify = CommandResult.run("verify", data.toString());
+        assertThat(verify.exit()).isEqualTo(1);
+        assertThat(verify.out())
+                .contains(" belongs to ", "what to do: put this member's own store back");
+    }
+
+    /** The store has applied the entries that the repair cuts from the log. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairOfTheLogKeepsWhatTheStoreHas(boolean forced) throws Exception {
+        run(20);
+        if (forced) {
+            assertThat(count("--force-new-cluster")).isEqualTo(20);
+        }
+        Path _ = corrupt("segment-", "key-011");
+        CommandResult done = CommandResult.run("repair", "--yes", data.toString());
+        assertThat(done.exit()).as(done.err()).isZero();
+        assertThat(done.out()).contains("  lost           no entry");
+        assertThat(CommandResult.run("verify", data.toString()).out())
+                .containsPattern("  usable         up to index 2[0-9] of")
+                .endsWith("  sound\n");
+        assertThat(count()).isEqualTo(20);
+        run(22, EXISTING);
+        assertThat(count()).isEqualTo(22);
+    }
+
+    @Test
     void runningServerAndNonDataDirectoryAreUsageErrors() throws Exception {
         try (TestMember member = TestMember.start(data)) {
             CommandResult result = CommandResult.run("verify", data.toString());
@@ -168,7 +330,7 @@ final class VerifyAndRepairTest {
 
     @Test
     void reportsAndRepairsCorruptionInSingleMemberCluster() throws Exception {
-        run(20);
+        run(20, IN_MEMORY);
         Path file = corrupt("segment-", "key-011");
         CommandResult result = CommandResult.run("verify", data.toString());
         assertThat(result.exit()).isEqualTo(1);
@@ -212,9 +374,9 @@ final class VerifyAndRepairTest {
     /** The repair discards the forced configuration entry, and the member stays the only voter. */
     @Test
     void forcedMemberStaysAloneAfterRepair() throws Exception {
-        run(20);
-        assertThat(count("--force-new-cluster")).isEqualTo(20);
-        assertThat(count()).isEqualTo(20);
+        run(20, IN_MEMORY);
+        assertThat(count("--force-new-cluster", IN_MEMORY)).isEqualTo(20);
+        assertThat(count(IN_MEMORY)).isEqualTo(20);
         Path _ = corrupt("segment-", "key-011");
         CommandResult done = CommandResult.run("repair", "--yes", data.toString());
         assertThat(done.exit()).as(done.err()).isZero();

@@ -1,8 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
-import io.jangada.database.DurableDatabase;
-import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Chance;
 import io.jangada.node.Recording;
 import io.jangada.node.StorageReader;
@@ -11,24 +10,22 @@ import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.raft.Members;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.ForeignDataCheck;
-import io.jangada.server.etcd.state.AuthTokens;
-import io.jangada.server.etcd.state.MemberAttributes;
-import io.jangada.server.etcd.state.ServerCounters;
-import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.datadir.StoreInspection;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /**
@@ -36,13 +33,14 @@ import java.util.stream.Collectors;
  * it.
  *
  * @param bootstrap null if the file {@code cluster} is missing or unreadable
- * @param revision the store's revision in the newest snapshot, or 0 if no snapshot can be loaded
+ * @param snapshot null if the newest snapshot has no store that can be parsed
  */
 record DataDirectoryReport(
         Path directory,
         @Nullable ClusterBootstrap bootstrap,
         Inspection storage,
-        long revision,
+        StoreInspection store,
+        @Nullable SnapshotCheck snapshot,
         List<Finding> findings) {
     DataDirectoryReport {
         findings = List.copyOf(findings);
@@ -63,18 +61,32 @@ record DataDirectoryReport(
         ClusterBootstrap birth = readBootstrap(directory, findings);
         checkOtherFiles(directory, findings);
         try (Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
-            Inspection storage = Inspection.of(disk, expectedIdentity(birth), isOnlyMember(birth));
+            AtomicReference<StoreInspection> opened = new AtomicReference<>(StoreInspection.NONE);
+            Inspection storage =
+                    Inspection.of(
+                            disk,
+                            expectedIdentity(birth),
+                            isOnlyMember(birth),
+                            () -> {
+                                opened.set(
+                                        StoreInspection.of(
+                                                directory,
+                                                text -> progress.update(() -> "jangada: " + text)));
+                                return opened.get().position();
+                            });
+            StoreInspection store = opened.get();
+            checkStore(directory, store, storage, hasOtherVoters(storage, birth), findings);
             findings.addAll(storage.findings());
             StorageReader reader = new StorageReader(disk, storage);
             reader.checkBoots(findings::add);
-            long revision = loadNewestSnapshot(reader, findings);
+            SnapshotCheck snapshot = SnapshotCheck.of(reader, findings::add);
             if (box) {
                 checkBlackBox(directory.resolve(DataDirectory.BLACK_BOX), findings);
             }
-            return new DataDirectoryReport(directory, birth, storage, revision, findings);
+            return new DataDirectoryReport(directory, birth, storage, store, snapshot, findings);
         } catch (Disk.InUse running) {
             throw new StartupException(running.getMessage() + "; stop it first");
-        } catch (IOException failed) {
+        } catch (IOException | EngineException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
         } finally {
             progress.close();
@@ -154,6 +166,21 @@ record DataDirectoryReport(
         return storage.isOnlyMember(isOnlyMember(bootstrap));
     }
 
+    /** Whether another member could send this one a store. */
+    boolean hasOtherVoters() {
+        return hasOtherVoters(storage, bootstrap);
+    }
+
+    private static boolean hasOtherVoters(
+            Inspection storage, @Nullable ClusterBootstrap bootstrap) {
+        Members members = storage.members();
+        Identity identity = storage.identity();
+        if (members == null || members.voters().isEmpty() || storage.hides() || identity == null) {
+            return !storage.isOnlyMember(isOnlyMember(bootstrap));
+        }
+        return !members.voters().equals(Set.of(identity.memberId()));
+    }
+
     /** Whether a server would refuse to start on this directory. */
     boolean preventsStart() {
         return findings.stream().anyMatch(finding -> finding.effect() == Finding.Effect.REFUSED);
@@ -181,18 +208,26 @@ record DataDirectoryReport(
         return findings.stream().anyMatch(Finding::isCorruption);
     }
 
-    private static long loadNewestSnapshot(StorageReader reader, List<Finding> findings)
-            throws IOException {
-        DurableDatabase database = new DurableDatabase(new MemoryEngineDirectory(), 0);
-        ServerStateMachine machine =
-                new ServerStateMachine(
-                        database,
-                        new MemberAttributes(Map.of()),
-                        new AuthTokens(database::auth, null, Duration.ZERO),
-                        new ServerCounters(),
-                        () -> {},
-                        () -> 0);
-        return reader.loadNewestSnapshot(machine, findings::add) ? database.store().revision() : 0;
+    private static void checkStore(
+            Path directory,
+            StoreInspection store,
+            Inspection storage,
+            boolean hasOtherVoters,
+            List<Finding> findings) {
+        if (store.corruption() != null) {
+            findings.add(
+                    new Finding(
+                            hasOtherVoters ? Finding.Effect.UNUSED : Finding.Effect.REFUSED,
+                            RecoveryAdvice.CORRUPT_STORE + store.corruption()));
+        }
+        Identity identity = storage.identity();
+        try {
+            if (identity != null) {
+                store.checkOwner(directory, identity);
+            }
+        } catch (StartupException foreign) {
+            findings.add(new Finding(Finding.Effect.REFUSED, foreign.userMessage()));
+        }
     }
 
     private static void checkBlackBox(Path file, List<Finding> findings) {

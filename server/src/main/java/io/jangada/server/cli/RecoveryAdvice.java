@@ -23,8 +23,17 @@ record RecoveryAdvice(String atNextStart, String action) {
     /** The text of the finding for a corrupt file of peer incarnations. */
     static final String UNREADABLE_PEERS_FILE = DataDirectory.PEERS + ": the file cannot be read";
 
+    /** The start of the finding for a corrupt storage engine. */
+    static final String CORRUPT_STORE = DataDirectory.STORE + ": ";
+
+    private static final String FOREIGN_STORE_REMEDY =
+            "put this member's own store back, or move that one away";
+
     /** Returns the advice for {@code finding} in the data directory {@code directory}. */
     static RecoveryAdvice of(Finding finding, Path directory, boolean isOnlyMember) {
+        if (finding.what().startsWith(CORRUPT_STORE)) {
+            return ofCorruptStore(finding, directory);
+        }
         String remedy = specificRemedy(finding, directory);
         String generalRemedy =
                 isOnlyMember
@@ -36,6 +45,19 @@ record RecoveryAdvice(String atNextStart, String action) {
                         ? "the server will refuse to start"
                         : finding.atNextStart(),
                 finding.advice(remedy == null ? generalRemedy : remedy));
+    }
+
+    /** A start does not read the whole store, so it need not notice the corruption. */
+    private static RecoveryAdvice ofCorruptStore(Finding finding, Path directory) {
+        return finding.effect() == Finding.Effect.REFUSED
+                ? new RecoveryAdvice(
+                        "the server will stop as soon as it reads the corrupt data",
+                        "restore a backup, or run: jangada repair " + directory)
+                : new RecoveryAdvice(
+                        "the member will set the store aside as soon as it reads the corrupt data,"
+                                + " and rebuild it from its log or the other members",
+                        "run \"jangada repair --yes %s\" to set it aside now, then start the member while a majority of the other members is running"
+                                .formatted(directory));
     }
 
     /**
@@ -51,6 +73,9 @@ record RecoveryAdvice(String atNextStart, String action) {
             return "delete the file "
                     + directory.resolve(DataDirectory.MEMBER).resolve(BootFile.FILE)
                     + ", start the member, and re-admit it if its peers refuse it";
+        }
+        if (what.endsWith(FOREIGN_STORE_REMEDY)) {
+            return FOREIGN_STORE_REMEDY;
         }
         if (what.equals(UNREADABLE_PEERS_FILE)) {
             return "delete the file "

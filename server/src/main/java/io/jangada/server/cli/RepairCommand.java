@@ -1,11 +1,14 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Repair;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.StoreInspection;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,6 +28,8 @@ import java.util.concurrent.Callable;
             "Discards the corrupt data of a stopped single-member cluster, so that the server can"
                 + " start with the rest. LOG ENTRIES ARE LOST: copy the directory first, and prefer"
                 + " restoring a backup if you have a recent one.",
+            "In any cluster, sets a corrupt store aside if the log or other members can replace"
+                    + " it.",
             "Without --yes, only prints what would be lost."
         },
         footer =
@@ -61,6 +66,10 @@ public final class RepairCommand implements Callable<Integer> {
     private int repair() throws StartupException {
         DataDirectoryReport report =
                 DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
+        boolean storeCorrupt = report.store().corruption() != null;
+        if (!report.preventsStart() && storeCorrupt) {
+            return replaceStore(report, "its log or the other members");
+        }
         if (!report.preventsStart()) {
             System.out.println(
                     directory + ": nothing to repair; the server can start on this directory");
@@ -73,6 +82,9 @@ public final class RepairCommand implements Callable<Integer> {
             return EXIT_CORRUPT;
         }
         Repair.Plan plan = plan(report);
+        if (storeCorrupt && plan.impossible() == null && plan.damages().isEmpty()) {
+            return replaceStore(report, "its log");
+        }
         if (!force && !report.isOnlyMember()) {
             throw new StartupException(
                     directory
@@ -80,7 +92,7 @@ public final class RepairCommand implements Callable<Integer> {
                             + " the cluster and add it again with an empty data directory; --force"
                             + " repairs it anyway, but entries that it acknowledged may be lost");
         }
-        print(plan);
+        print(plan, report);
         if (plan.impossible() != null || plan.damages().isEmpty()) {
             System.err.println(
                     "jangada: "
@@ -91,11 +103,65 @@ public final class RepairCommand implements Callable<Integer> {
                                     : plan.impossible()));
             return EXIT_CORRUPT;
         }
+        return yes ? execute(report) : endDryRun();
+    }
+
+    private static int endDryRun() {
+        System.out.println("dry run: nothing was changed; run again with --yes to repair");
+        return EXIT_CORRUPT;
+    }
+
+    /** Keeps the log and the vote, so no entry is lost and other members need no warning. */
+    private int replaceStore(DataDirectoryReport report, String source) throws StartupException {
+        System.out.println(directory);
+        System.out.println("  corrupt        " + report.store().corruption());
+        System.out.println(
+                "  lost           no entry: the member rebuilds the store from " + source);
         if (!yes) {
-            System.out.println("dry run: nothing was changed; run again with --yes to repair");
+            return endDryRun();
+        }
+        String place;
+        try (Disk disk = FileDisk.open(directory.resolve("member"))) {
+            disk.lock("a repair");
+            place = StoreInspection.setAside(directory);
+        } catch (IOException | EngineException failed) {
+            throw cannotWrite(failed);
+        }
+        if (inspectAgain().preventsStart()) {
             return EXIT_CORRUPT;
         }
-        return execute(report);
+        System.out.println(
+                "REPAIRED; the corrupt store is saved in "
+                        + place
+                        + "; you can now start the server");
+        return 0;
+    }
+
+    /** The position that the next start will find, once a corrupt store has been set aside. */
+    private static Position positionAfterRepair(DataDirectoryReport report) {
+        return report.store().corruption() == null ? report.store().position() : Position.NONE;
+    }
+
+    private StartupException cannotWrite(Exception failure) {
+        return new StartupException(
+                "data directory "
+                        + directory
+                        + " cannot be repaired; fix the disk and run the repair again",
+                failure);
+    }
+
+    /** Inspects the repaired directory, and says so if the server still cannot start on it. */
+    private DataDirectoryReport inspectAgain() throws StartupException {
+        DataDirectoryReport after =
+                DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
+        if (after.preventsStart()) {
+            System.err.println(
+                    "jangada: "
+                            + directory
+                            + " still cannot be started after the repair: "
+                            + after.refusalReason());
+        }
+        return after;
     }
 
     private Repair.Plan plan(DataDirectoryReport report) throws StartupException {
@@ -104,7 +170,8 @@ public final class RepairCommand implements Callable<Integer> {
             return Repair.plan(
                     disk,
                     DataDirectoryReport.expectedIdentity(report.bootstrap()),
-                    report.isOnlyMember());
+                    report.isOnlyMember(),
+                    positionAfterRepair(report));
         } catch (IOException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
         } finally {
@@ -118,25 +185,20 @@ public final class RepairCommand implements Callable<Integer> {
                     Repair.carryOut(
                             disk,
                             DataDirectoryReport.expectedIdentity(report.bootstrap()),
-                            report.isOnlyMember());
+                            report.isOnlyMember(),
+                            positionAfterRepair(report));
             if (done.impossible() != null) {
                 throw new StartupException(directory + " cannot be repaired: " + done.impossible());
             }
-        } catch (IOException failed) {
-            throw new StartupException(
-                    "data directory "
-                            + directory
-                            + " cannot be repaired; fix the disk and run the repair again",
-                    failed);
+            if (report.store().corruption() != null) {
+                System.out.println(
+                        "the corrupt store is saved in " + StoreInspection.setAside(directory));
+            }
+        } catch (IOException | EngineException failed) {
+            throw cannotWrite(failed);
         }
-        DataDirectoryReport after =
-                DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
+        DataDirectoryReport after = inspectAgain();
         if (after.preventsStart()) {
-            System.err.println(
-                    "jangada: "
-                            + directory
-                            + " still cannot be started after the repair: "
-                            + after.refusalReason());
             return EXIT_CORRUPT;
         }
         if (report.isOnlyMember() && !after.isOnlyMember()) {
@@ -151,8 +213,11 @@ public final class RepairCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void print(Repair.Plan plan) {
+    private void print(Repair.Plan plan, DataDirectoryReport report) {
         System.out.println(directory);
+        if (report.store().corruption() != null) {
+            System.out.println("  corrupt        " + report.store().corruption());
+        }
         plan.damages().forEach(damage -> System.out.println("  corrupt        " + damage));
         System.out.println("  kept           all entries up to index " + plan.kept());
         System.out.println(

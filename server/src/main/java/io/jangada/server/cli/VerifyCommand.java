@@ -1,6 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.database.EngineInspection;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
@@ -139,8 +140,24 @@ public final class VerifyCommand implements Callable<Integer> {
         for (Manifest snapshot : storage.snapshots()) {
             summary.merge("snapshots", describe(snapshot), (a, b) -> a + "; " + b);
         }
-        if (report.revision() > 0) {
-            summary.put("revision", report.revision() + " in the newest snapshot, which loads");
+        EngineInspection store = report.store().contents();
+        SnapshotCheck snapshot = report.snapshot();
+        if (store != null) {
+            summary.put(
+                    "store",
+                    "%d keys at revision %d, up to index %d of term %d, %d bytes on disk"
+                            .formatted(
+                                    store.keys(),
+                                    store.revision(),
+                                    store.position().index(),
+                                    store.position().term(),
+                                    report.store().diskBytes()));
+        }
+        if (snapshot != null && (store == null || snapshot.revision() > store.revision())) {
+            String loads = snapshot.loaded() ? ", which loads" : "";
+            summary.put("revision", snapshot.revision() + " in the newest snapshot" + loads);
+        } else if (store != null) {
+            summary.put("revision", store.revision() + " in the store");
         }
         summary.put("configuration", describe(report, storage.members()));
         summary.put("journal", storage.segments() + " segment files");
@@ -210,6 +227,12 @@ public final class VerifyCommand implements Callable<Integer> {
             text.append(",\"snapshot_index\":").append(newest.index());
         }
         text.append(",\"bytes\":").append(report.storage().bytes());
+        EngineInspection store = report.store().contents();
+        if (store != null) {
+            text.append(",\"store_index\":").append(store.position().index());
+            text.append(",\"store_revision\":").append(store.revision());
+            text.append(",\"store_keys\":").append(store.keys());
+        }
         summary.remove("bytes");
         summary.remove("starts");
         text.append(",\"facts\":{");

@@ -3,7 +3,6 @@ package io.jangada.server.datadir;
 import io.jangada.node.Chance;
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.boot.BootGuard;
-import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -105,7 +104,7 @@ public record DataDirectory(
         }
         Opening recovery;
         try {
-            Disk disk = new MonitoredDisk(FileDisk.open(directory.resolve(MEMBER)));
+            MonitoredDisk disk = new MonitoredDisk(FileDisk.open(directory.resolve(MEMBER)));
             recovery =
                     forceNow
                             ? Recovery.forceNewCluster(
@@ -120,6 +119,7 @@ public record DataDirectory(
                                     bootstrap.isOnlyMember(),
                                     Limits.DEFAULT,
                                     () -> store.open(disk, true));
+            disk.endRecovery();
         } catch (StoreDirectory.Refusal refused) {
             throw refused.reason;
         } catch (IOException unusable) {

@@ -2,13 +2,18 @@ package io.jangada.server.datadir;
 
 import io.jangada.node.storage.Disk;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A {@link Disk} decorator that logs when the disk becomes full or has free space again. */
+/**
+ * A {@link Disk} decorator that logs a slow recovery, and when the disk becomes full or has free
+ * space again.
+ */
 final class MonitoredDisk implements Disk {
     private static final System.Logger LOG = System.getLogger(MonitoredDisk.class.getName());
 
@@ -17,8 +22,16 @@ final class MonitoredDisk implements Disk {
     /** The size of the largest file that did not fit; 0 while the disk has free space. */
     private final AtomicLong refusedBytes = new AtomicLong();
 
+    /** Null once recovery has ended. */
+    private volatile @Nullable RecoveryProgress recovery =
+            new RecoveryProgress(System::nanoTime, line -> LOG.log(Level.INFO, line));
+
     MonitoredDisk(Disk disk) {
         this.disk = disk;
+    }
+
+    void endRecovery() {
+        recovery = null;
     }
 
     @Override
@@ -38,6 +51,10 @@ final class MonitoredDisk implements Disk {
 
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
+        RecoveryProgress progress = recovery;
+        if (progress != null) {
+            progress.onRead(file, target.remaining());
+        }
         return disk.read(file, position, target);
     }
 

@@ -13,6 +13,7 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
@@ -161,6 +162,8 @@ public final class MemberServer implements AutoCloseable {
         AuthTokens tokens =
                 new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         ServerCounters counters = new ServerCounters();
+        Manifest snapshot = data.storage().snapshot();
+        counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());
         StoreEventLog events = events(config, data.storage(), database, attributes);
         ServerStateMachine machine =
                 machine(database, attributes, tokens, counters, watchDispatcher, events);
@@ -385,7 +388,10 @@ public final class MemberServer implements AutoCloseable {
                                 config.receiveBytesMax(),
                                 config.watchProgressInterval(),
                                 Duration.ofMillis(config.electionMillis())),
-                        new BackupSettings(config.backupFormat(), config.dataDir()),
+                        new BackupSettings(
+                                config.backupFormat(),
+                                config.dataDir(),
+                                config.dataDir().resolve(DataDirectory.STORE)),
                         config.extensiveMetrics());
         writeBudgets.setFreeBytes(services.responseMemory()::freeBytes);
         MemberMetrics metrics =
@@ -428,7 +434,12 @@ public final class MemberServer implements AutoCloseable {
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
-                String message = NotReadyMessage.of(replica.status(), replica.stats(), bootGuard);
+                String message =
+                        NotReadyMessage.of(
+                                replica.status(),
+                                replica.stats(),
+                                bootGuard,
+                                replica.counters().snapshotLoad());
                 LOG.log(Level.INFO, message);
                 progress.accept(message);
             }

@@ -4,6 +4,7 @@ import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.raft.Status;
+import io.jangada.server.etcd.state.SnapshotLoadProgress;
 
 /** Builds the log line that says why a member is not ready to serve clients yet. */
 final class NotReadyMessage {
@@ -11,7 +12,7 @@ final class NotReadyMessage {
 
     private NotReadyMessage() {}
 
-    static String of(Status status, Stats stats, BootGuard guard) {
+    static String of(Status status, Stats stats, BootGuard guard, SnapshotLoadProgress load) {
         if (guard.isRefused()) {
             return NOT_YET
                     + "this member's data directory is refused as an older or a second copy; "
@@ -24,11 +25,12 @@ final class NotReadyMessage {
                     + " are refused; "
                     + RefusalAdvice.MAJORITY;
         }
-        return of(status, stats);
+        return of(status, stats, load);
     }
 
-    static String of(Status status, Stats stats) {
-        return NOT_YET + reason(status, stats);
+    static String of(Status status, Stats stats, SnapshotLoadProgress load) {
+        String loading = load.describe();
+        return NOT_YET + (loading == null ? reason(status, stats) : loading);
     }
 
     private static String reason(Status status, Stats stats) {

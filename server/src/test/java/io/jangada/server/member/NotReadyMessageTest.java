@@ -6,6 +6,7 @@ import io.jangada.node.Stats;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.server.etcd.state.SnapshotLoadProgress;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -14,11 +15,24 @@ import org.junit.jupiter.api.Test;
 final class NotReadyMessageTest {
     private static final ServerId SELF = new ServerId(1);
 
-    private static String message(
-            @Nullable ServerId leader, long applied, long received, long expected) {
+    private final SnapshotLoadProgress load = new SnapshotLoadProgress();
+
+    private String message(@Nullable ServerId leader, long applied, long received, long expected) {
         return NotReadyMessage.of(
                 new Status(SELF, Standing.FOLLOWER, 1, leader, 1, 0, 5000, 5000, 5000, applied),
-                new Stats(0, 0, 0, 0, 0, 0, received, expected, 0, 0));
+                new Stats(0, 0, 0, 0, 0, 0, received, expected, 0, 0),
+                load);
+    }
+
+    @Test
+    void describesTheLoadingOfASnapshot() {
+        load.expect(2000L << 20);
+        load.add(300L << 20);
+        assertThat(message(SELF, 0, 0, 0)).endsWith("yet: loaded 300 of 2000 MiB of a snapshot");
+        load.end();
+        assertThat(message(SELF, 0, 0, 0)).contains("applied 0 of");
+        load.add(5L << 20);
+        assertThat(message(SELF, 0, 0, 0)).endsWith("yet: loaded 5 MiB of a snapshot");
     }
 
     @Test

@@ -66,7 +66,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         new BackupSpool(settings.spoolDirectory()),
                         BackupSender.BackupLimits.standard(
                                 BackupMemoryLimit.ofHeap(replica::store),
-                                BackupDiskLimit.standard(replica::store, settings::freeStoreBytes)),
+                                BackupDiskLimit.standard(
+                                        replica::store,
+                                        settings.storeDirectory().toFile()::getUsableSpace)),
                         BackupLog.of(replica));
         this.backupFormat = settings.format();
         this.hasher = new StoreHasher(replica::snapshot);

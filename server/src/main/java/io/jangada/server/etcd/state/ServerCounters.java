@@ -22,6 +22,7 @@ public final class ServerCounters {
 
     private static final long SLOW_READ_INDEX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final SnapshotLoadProgress snapshotLoad = new SnapshotLoadProgress();
     private final LongAdder puts = new LongAdder();
     private final LongAdder deletes = new LongAdder();
     private final LongAdder ranges = new LongAdder();
@@ -47,6 +48,10 @@ public final class ServerCounters {
 
     /** Results by the labels of a probe and one of its checks. There are only a few. */
     private final ConcurrentHashMap<String, CheckCounts> checks = new ConcurrentHashMap<>();
+
+    public SnapshotLoadProgress snapshotLoad() {
+        return snapshotLoad;
+    }
 
     /** The results of one health check so far. */
     private static final class CheckCounts {

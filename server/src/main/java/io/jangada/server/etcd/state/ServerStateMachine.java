@@ -246,6 +246,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         return Image.withHeader(new MemberAttributes(Map.of()).encode(), store);
     }
 
+    /** Returns a restorer of a state machine's snapshot that passes only the store on. */
+    public static Loader restorerOfStore(Loader store) {
+        return Loader.withHeader(new MemberAttributes(Map.of())::restore, store);
+    }
+
     /**
      * A snapshot of the member attributes followed by the store. Read either the whole or only the
      * store, not both.
@@ -280,11 +285,13 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             @Override
             public void take(Bytes piece) {
                 whole.take(piece);
+                counters.snapshotLoad().add(piece.size());
             }
 
             @Override
             public void end() {
                 whole.end();
+                counters.snapshotLoad().end();
                 database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
                 tokens.dropInvalidated();
             }

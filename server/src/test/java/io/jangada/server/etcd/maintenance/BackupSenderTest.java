@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
@@ -10,13 +11,16 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.database.Commands;
-import io.jangada.database.Database;
+import io.jangada.database.DurableDatabase;
+import io.jangada.database.StoreImage;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
 import io.jangada.kv.Value;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Loader;
@@ -42,7 +46,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,12 +56,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Flow control and cleanup of backups, with a fake client. */
+/** Flow control and cleanup of backups and hashes, with a fake client. */
 class BackupSenderTest {
     private static final BackupLog LOG = new BackupLog(() -> "member 1", () -> 1);
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    private final Database database = new Database();
+    private final DurableDatabase database =
+            new DurableDatabase(new MemoryEngineDirectory(), 1 << 20);
     private final AtomicInteger openSnapshots = new AtomicInteger();
 
     @TempDir private Path folder;
@@ -75,6 +82,18 @@ class BackupSenderTest {
 
     private void apply(Command command) {
         database.apply(1, Commands.encode(command, Long.MAX_VALUE));
+    }
+
+    private void moveToEngine() {
+        database.clusterVersionRaised(ClusterVersion.LATEST);
+        while (!database.isDurable()) {
+            boolean _ = database.maintain();
+        }
+    }
+
+    private void collectGarbage() {
+        database.commit(new Position(1, 1));
+        while (database.maintain()) {}
     }
 
     /** Replaces all two megabytes of the store. */
@@ -277,6 +296,51 @@ class BackupSenderTest {
         assertThat(openSpoolFiles()).isZero();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"ETCD", "JANGADA"})
+    void engineGivesTheSameBackupWithoutSpoolOrMemoryLimit(BackupFormat format) throws Exception {
+        overwriteAndCompact();
+        FakeClient fromHeap = send(backups(LONG), format, 1_000);
+        assertThat(fromHeap.awaitStatus()).isEqualTo(Status.OK);
+
+        moveToEngine();
+        freeBytes.set(Long.MAX_VALUE);
+        memoryBytesMax = 1;
+        FakeClient slow = send(backups(LONG), format, 1);
+        await(() -> slow.received == 1);
+        assertThat(openSpoolFiles()).isZero();
+        overwriteAndCompact();
+        collectGarbage();
+        slow.allow(1_000);
+        assertThat(slow.awaitStatus()).isEqualTo(Status.OK);
+        assertThat(slow.responses).isEqualTo(fromHeap.responses);
+        assertThat(openSnapshots).hasValue(0);
+    }
+
+    @Test
+    void abortsBackupThatKeepsMoreHistoryOnDiskThanTheStoreHas() {
+        moveToEngine();
+        freeBytes.set(Long.MAX_VALUE);
+        smallStoreBytes = 1;
+        FakeClient client = send(backups(LONG), 1);
+        await(() -> client.received == 1);
+        overwriteAndCompact();
+        client.allow(1);
+        await(() -> client.received == 2);
+        overwriteAndCompact();
+        assertThat(client.awaitStatus().getDescription()).contains("on the member's disk");
+        assertThat(openSnapshots).hasValue(0);
+    }
+
+    @Test
+    void backsUpEngineOnFullDiskUntilHistoryIsCompacted() {
+        moveToEngine();
+        FakeClient client = send(backups(LONG), 1);
+        await(() -> client.received == 1);
+        overwriteAndCompact();
+        assertThat(client.awaitStatus().getDescription()).contains("on the member's disk");
+    }
+
     @Test
     void freesSpoolWhenClientCancels() throws Exception {
         freeBytes.set(Long.MAX_VALUE);
@@ -410,6 +474,72 @@ class BackupSenderTest {
         FakeClient fourth = send(backups, 1);
         await(() -> fourth.received == 1);
         assertThat(second.status).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ETCD", "JANGADA"})
+    void measuringCanBeGivenUp(BackupFormat format) {
+        BackupEncoder encoder = new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false);
+        try (StoreImage snapshot = database.snapshot()) {
+            assertThatThrownBy(() ->
+                            encoder.encode(
+                                    format,
+                                    1,
+                                    snapshot,
+                                    () -> {
+                                        throw new CancellationException();
+                                    }))
+                    .isInstanceOf(CancellationException.class);
+        }
+    }
+
+    private FakeClient hash(StoreHasher hasher, Executor executor) {
+        FakeClient client = new FakeClient();
+        hasher.hash(
+                0,
+                executor,
+                client,
+                (hash, _, _) -> SnapshotResponse.newBuilder().setRemainingBytes(hash).build());
+        return client;
+    }
+
+    @Test
+    void hashIsTheSameOnTheHeapAndOnTheEngine() {
+        StoreHasher hasher = new StoreHasher(callback -> callback.accept(takeSnapshot()));
+        overwriteAndCompact();
+        FakeClient onHeap = hash(hasher, Runnable::run);
+        moveToEngine();
+        assertThat(hash(hasher, Runnable::run).responses).hasSize(1).isEqualTo(onHeap.responses);
+        fill();
+        assertThat(hash(hasher, Runnable::run).responses).isNotEqualTo(onHeap.responses);
+    }
+
+    @Test
+    void limitsConcurrentHashesAndStopsCancelledOnes() {
+        StoreHasher hasher = new StoreHasher(callback -> callback.accept(takeSnapshot()));
+        List<Runnable> tasks = new ArrayList<>();
+        List<FakeClient> clients = new ArrayList<>();
+        for (int i = 0; i < StoreHasher.HASHES_MAX; i++) {
+            clients.add(hash(hasher, tasks::add));
+        }
+        assertThat(hash(hasher, tasks::add).awaitStatus().getDescription())
+                .isEqualTo("etcdserver: too many requests");
+        clients.forEach(FakeClient::cancel);
+        tasks.forEach(Runnable::run);
+        assertThat(clients).allMatch(client -> client.received == 0);
+        assertThat(openSnapshots).hasValue(0);
+        assertThat(hash(hasher, Runnable::run).awaitStatus()).isEqualTo(Status.OK);
+    }
+
+    @Test
+    void failedEngineEndsBackupAndHashWithAnError() {
+        moveToEngine();
+        collectGarbage();
+        database.close();
+        StoreHasher hasher = new StoreHasher(callback -> callback.accept(takeSnapshot()));
+        assertThat(hash(hasher, Runnable::run).awaitStatus().getDescription()).contains("closed");
+        assertThat(send(backups(LONG), 1_000).awaitStatus().getDescription()).contains("closed");
+        assertThat(openSnapshots).hasValue(0);
     }
 
     @Test
