@@ -55,7 +55,7 @@ final class GatewayWebSocketTest {
     }
 
     /** Collects the complete messages of a WebSocket, and its close code. */
-    private static final class MessageCollector implements WebSocket.Listener {
+    static final class MessageCollector implements WebSocket.Listener {
         private final StringBuilder part = new StringBuilder();
         private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
         private final CompletableFuture<Integer> closed = new CompletableFuture<>();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
-import io.grpc.StatusException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
@@ -76,47 +75,9 @@ final class SmallHeapIT {
         }
     }
 
-    /** Eight copies of the revision are 160 MiB; as fragments, one copy counts 60 MiB. */
+    /** A copy of the event for each stream would be 280 MiB. */
     @Test
-    void largeRevisionReachesWatchersInTurnOrCancelsThem() throws Exception {
-        ByteString value = ByteString.copyFrom(new byte[1 << 15]);
-        for (int first = 0; first < 640; first += 32) {
-            Operation[] puts = new Operation[32];
-            int offset = first;
-            Arrays.setAll(
-                    puts,
-                    i -> Operation.Put.of(ByteString.copyFromUtf8("large/" + (offset + i)), value));
-            assertThat(CLUSTER.client(1).txn(Operation.Txn.when().then(puts)).succeeded()).isTrue();
-        }
-        ManagedChannel channel =
-                NettyChannelBuilder.forTarget(CLUSTER.endpoint(1))
-                        .usePlaintext()
-                        .maxInboundMessageSize(Integer.MAX_VALUE)
-                        .build();
-        try {
-            BlockingClientCall<WatchRequest, WatchResponse> fragmented = watch(channel, true);
-            List<BlockingClientCall<WatchRequest, WatchResponse>> watchers = new ArrayList<>();
-            for (int i = 0; i < 8; i++) {
-                watchers.add(watch(channel, false));
-            }
-            Operation delete = Operation.Delete.of(Range.prefix("large/"));
-            assertThat(CLUSTER.client(1).txn(Operation.Txn.when().then(delete)).succeeded())
-                    .isTrue();
-
-            assertThat(next(fragmented).getCancelReason()).contains("exceed this member's limit");
-            for (BlockingClientCall<WatchRequest, WatchResponse> watcher : watchers) {
-                assertThat(next(watcher).getEventsList())
-                        .hasSize(640)
-                        .allMatch(event -> event.getPrevKv().getValue().equals(value));
-            }
-        } finally {
-            channel.shutdownNow();
-        }
-    }
-
-    /** Each stream needs its own copy of the event, 280 MiB in all. */
-    @Test
-    void endsStreamsInsteadOfTheMemberWhenManyWatchOneLargeValue() throws Exception {
+    void manyStreamsReceiveOneLargeValue() throws Exception {
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget(CLUSTER.endpoint(2))
                         .usePlaintext()
@@ -129,17 +90,9 @@ final class SmallHeapIT {
             }
             CLUSTER.client(2).put("large/one", "x".repeat(1_400_000));
 
-            int delivered = 0;
             for (BlockingClientCall<WatchRequest, WatchResponse> watcher : watchers) {
-                try {
-                    assertThat(next(watcher).getEventsCount()).isOne();
-                    delivered++;
-                } catch (StatusException ended) {
-                    assertThat(ended)
-                            .hasMessageContaining("UNAVAILABLE: etcdserver: too much memory");
-                }
+                assertThat(next(watcher).getEventsCount()).isOne();
             }
-            assertThat(delivered).isPositive();
             assertThat(CLUSTER.member(2).isAlive()).isTrue();
         } finally {
             channel.shutdownNow();
@@ -147,7 +100,7 @@ final class SmallHeapIT {
         CLUSTER.client(2).delete("large/one");
     }
 
-    private static BlockingClientCall<WatchRequest, WatchResponse> watch(
+    static BlockingClientCall<WatchRequest, WatchResponse> watch(
             ManagedChannel channel, boolean fragment) throws Exception {
         BlockingClientCall<WatchRequest, WatchResponse> call =
                 WatchGrpc.newBlockingV2Stub(channel).watch();
@@ -162,7 +115,7 @@ final class SmallHeapIT {
         return call;
     }
 
-    private static WatchResponse next(BlockingClientCall<WatchRequest, WatchResponse> call)
+    static WatchResponse next(BlockingClientCall<WatchRequest, WatchResponse> call)
             throws Exception {
         return call.read(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

@@ -22,6 +22,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
@@ -89,7 +90,9 @@ public final class Services {
                     KVGrpc.getRangeStreamMethod(),
                     KVGrpc.getPutMethod(),
                     KVGrpc.getDeleteRangeMethod(),
-                    KVGrpc.getTxnMethod());
+                    KVGrpc.getTxnMethod(),
+                    LeaseGrpc.getLeaseTimeToLiveMethod(),
+                    LeaseGrpc.getLeaseLeasesMethod());
 
     /**
      * The settings for authentication and authorization.

@@ -1,5 +1,7 @@
 package io.jangada.server.streaming;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -39,7 +41,7 @@ final class GrpcEncoding {
                     }
                 }
                 case MessageLayout.Loaded(FieldDescriptor field, MessageLayout.Elements elements) ->
-                        out.add(elements.count(), i -> element(field.getNumber(), elements, i));
+                        out.add(elements.count(), i -> element(field, elements, i));
             }
         }
     }
@@ -56,18 +58,29 @@ final class GrpcEncoding {
         return bytes;
     }
 
-    private static byte[] element(int field, MessageLayout.Elements elements, int index) {
+    private static byte[] element(
+            FieldDescriptor field, MessageLayout.Elements elements, int index) {
         int announced = elements.bytes(index);
         Message element = elements.load(index);
+        ByteString raw =
+                field.getType() == FieldDescriptor.Type.BYTES
+                        ? ((BytesValue) element).getValue()
+                        : null;
+        int size = raw != null ? raw.size() : element.getSerializedSize();
         // The client would misread everything after an element of another size.
-        if (element.getSerializedSize() != announced) {
+        if (size != announced) {
             throw new IllegalStateException(
                     "element %d has %d bytes, but %d were announced"
-                            .formatted(index, element.getSerializedSize(), announced));
+                            .formatted(index, size, announced));
         }
-        byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field, announced)];
+        byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field.getNumber(), announced)];
         try {
-            CodedOutputStream.newInstance(bytes).writeMessage(field, element);
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            if (raw != null) {
+                out.writeBytes(field.getNumber(), raw);
+            } else {
+                out.writeMessage(field.getNumber(), element);
+            }
         } catch (IOException impossible) {
             throw new UncheckedIOException("a field is longer than its computed size", impossible);
         }

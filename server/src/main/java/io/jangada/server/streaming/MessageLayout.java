@@ -14,7 +14,10 @@ import java.util.List;
  * the bytes of protobuf's own encoding. Built by one thread, and read-only afterwards.
  */
 public final class MessageLayout {
-    /** The elements of a repeated field. The methods may wait for the disk. */
+    /**
+     * The elements of a repeated field. The methods may wait for the disk. An element of a {@code
+     * bytes} field is a {@code BytesValue}, and has the size of its content.
+     */
     public interface Elements {
         int count();
 
@@ -80,6 +83,20 @@ public final class MessageLayout {
             bytes += fieldBytes(fieldNumber, size);
             elementBytesMax = Math.max(elementBytesMax, size);
         }
+        return this;
+    }
+
+    /**
+     * Like {@link #addElements}, for elements that the caller has measured. There is at least one.
+     *
+     * @param totalBytes the sum of their {@link #fieldBytes}
+     * @param largestBytes the size of the largest
+     */
+    public MessageLayout addMeasured(
+            int fieldNumber, Elements elements, long totalBytes, int largestBytes) {
+        parts.add(new Loaded(type.findFieldByNumber(fieldNumber), elements));
+        bytes += totalBytes;
+        elementBytesMax = Math.max(elementBytesMax, largestBytes);
         return this;
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.lease;
 
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
@@ -11,14 +12,13 @@ import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
 import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.LeaseRevokeResponse;
-import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.jangada.kv.Key;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
@@ -27,18 +27,18 @@ import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.SessionRequest;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /** etcd's Lease service. The keys attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -49,14 +49,22 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /** For how long a pending renewal holds back the later responses on its stream. */
     private static final long IN_ORDER_WAIT_NANOS = 500_000_000;
 
+    /** With this many renewals that have no result, a stream reads no further request. */
+    private static final int UNANSWERED_MAX = 10_000;
+
+    /** The same for all renewals that wait for the result of an earlier one. */
+    private static final int IN_FLIGHT_MAX = 100_000;
+
     private final RequestExecutor executor;
     private final LeaseRenewalBatcher renewals;
     private final Guard guard;
+    private final LeaseListings listings;
 
     public LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals, Guard guard) {
         this.executor = executor;
         this.renewals = renewals;
         this.guard = guard;
+        this.listings = new LeaseListings(executor.responseMemory());
     }
 
     @Override
@@ -67,15 +75,21 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         ? request.getID()
                         : session == null ? newId() : session.derivedId();
         long ttl = Math.max(renewals.ttlSecondsMin(), request.getTTL());
-        executor.propose(
-                new LeaseGrant(id, ttl),
-                out,
+        Function<Result.Answer, LeaseGrantResponse> toResponse =
                 result ->
                         LeaseGrantResponse.newBuilder()
                                 .setHeader(executor.header(result.revision()))
                                 .setID(id)
                                 .setTTL(session == null ? ttl : grantedTtl(request, id, ttl))
-                                .build());
+                                .build();
+        Store store = executor.replica().store();
+        // An ID that is in use gets its usual error.
+        Status full = store.lease(id) == null ? LeaseLimit.ofBudget().check(store) : null;
+        if (full == null) {
+            executor.propose(new LeaseGrant(id, ttl), out, toResponse);
+        } else {
+            executor.rejectForLackOfSpace(full, out, toResponse);
+        }
     }
 
     /**
@@ -130,9 +144,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         private final CallContext call;
         private final Executor loop;
         private final Runnable stop;
+        private final CheckErrors checkErrors = new CheckErrors();
 
         // Owned by the event loop.
         private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>();
+        private int unanswered;
+        private boolean readingPaused;
         private boolean halfClosed;
         private boolean ended;
 
@@ -142,6 +159,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             this.loop = call.eventLoop();
             this.stop = () -> loop.execute(() -> fail(EtcdError.STOPPED));
             this.out.setOnCancelHandler(() -> loop.execute(this::end));
+            this.out.disableAutoRequest();
+            this.out.request(1);
             renewals.registerStream(stop);
         }
 
@@ -156,27 +175,72 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 fail(EtcdError.INVALID_TOKEN);
                 return;
             }
-            Refusal refusal =
-                    guard.checkLeaseWrite(
-                            Objects.requireNonNullElse(caller, Caller.ANONYMOUS),
-                            request.getID(),
-                            store);
-            if (refusal != null) {
-                fail(EtcdError.of(refusal));
-                return;
-            }
             // As in etcd, the header has the revision from before the renewal.
             Renewal renewal = new Renewal(request.getID(), store.revision());
             inFlight.add(renewal);
+            unanswered++;
+            Caller user = Objects.requireNonNullElse(caller, Caller.ANONYMOUS);
+            if (!guard.isEnabled()) {
+                renew(renewal);
+            } else if (store.isOnDisk()) { // The check reads keys of the lease.
+                executor.readers()
+                        .readKeys(
+                                call,
+                                checkErrors,
+                                () -> checkAndRenew(user, renewal, executor.replica().store()));
+            } else {
+                checkAndRenew(user, renewal, store);
+            }
+            readingPaused = true;
+            resumeReading();
+        }
+
+        /** Called on any thread. */
+        private void checkAndRenew(Caller user, Renewal renewal, Store store) {
+            Refusal refusal = guard.checkLeaseWrite(user, renewal.id, store);
+            if (refusal == null) {
+                renew(renewal);
+            } else {
+                checkErrors.onError(EtcdError.of(refusal).exception());
+            }
+        }
+
+        private void renew(Renewal renewal) {
             renewals.renew(
-                    request.getID(),
+                    renewal.id,
                     seconds ->
                             loop.execute(() -> {
                                 renewal.seconds = seconds;
                                 renewal.hasResult = true;
+                                unanswered--;
                                 drain();
                                 sendEarlyIfBlocked(renewal);
+                                resumeReading();
                             }));
+        }
+
+        private void resumeReading() {
+            if (readingPaused
+                    && !ended
+                    && unanswered < UNANSWERED_MAX
+                    && inFlight.size() < IN_FLIGHT_MAX) {
+                readingPaused = false;
+                out.request(1);
+            }
+        }
+
+        /** Ends the stream when a check of permissions has failed, on any thread. */
+        private final class CheckErrors implements StreamObserver<Object> {
+            @Override
+            public void onNext(Object nothing) {}
+
+            @Override
+            public void onCompleted() {}
+
+            @Override
+            public void onError(Throwable error) {
+                loop.execute(() -> fail(error));
+            }
         }
 
         /**
@@ -222,9 +286,13 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
 
         private void fail(EtcdError error) {
+            fail(error.exception());
+        }
+
+        private void fail(Throwable error) {
             if (!ended) {
                 end();
-                out.onError(error.exception());
+                out.onError(error);
             }
         }
 
@@ -256,7 +324,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseTimeToLive(
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> out) {
         CallContext call = CallContext.current();
-        Refusal refusal = checkPermission(call, request, executor.replica().store());
+        Refusal refusal = executor.checkAuthenticated(AuthenticationInterceptor.caller(call));
         if (refusal != null) {
             out.onError(EtcdError.of(refusal).exception());
             return;
@@ -284,69 +352,67 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 });
     }
 
-    /** Checks permissions again, against the state that the response is built from. */
     private void respondWithTimeToLive(
             CallContext call,
             LeaseTimeToLiveRequest request,
             long seconds,
             StreamObserver<LeaseTimeToLiveResponse> out) {
-        Store store = executor.replica().store();
-        Refusal refusal = checkPermission(call, request, store);
-        if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
+        Runnable respond = () -> sendTimeToLive(call, request, seconds, out);
+        if (request.getKeys()) {
+            executor.readers().scan(call, out, respond);
         } else {
-            out.onNext(timeToLive(request, seconds, store));
-            out.onCompleted();
+            StoreReaders.runHere(call, out, respond);
         }
     }
 
-    private @Nullable Refusal checkPermission(
-            CallContext call, LeaseTimeToLiveRequest request, Store store) {
-        return guard.checkLeaseRead(
-                AuthenticationInterceptor.caller(call),
-                request.getKeys() ? List.of(request.getID()) : List.of(),
-                store);
-    }
-
-    private LeaseTimeToLiveResponse timeToLive(
-            LeaseTimeToLiveRequest request, long seconds, Store store) {
+    /** Checks permissions against the state that the response is built from. */
+    private void sendTimeToLive(
+            CallContext call,
+            LeaseTimeToLiveRequest request,
+            long seconds,
+            StreamObserver<LeaseTimeToLiveResponse> out) {
+        Store store = executor.replica().store();
+        checkRead(call, request.getKeys() ? List.of(request.getID()) : List.of(), store);
         LeaseTimeToLiveResponse.Builder response =
                 LeaseTimeToLiveResponse.newBuilder()
                         .setHeader(executor.header(store.revision()))
                         .setID(request.getID())
                         .setTTL(-1);
         Lease lease = store.lease(request.getID());
-        if (lease == null || seconds == LeaseExpirer.GONE) {
-            return response.build();
-        }
-        response.setTTL(seconds).setGrantedTTL(lease.ttl());
-        if (request.getKeys()) {
-            for (Key key : store.leasedKeys(lease.id())) {
-                response.addKeys(ResponseMapper.bytes(key.buffer()));
+        if (lease != null && seconds != LeaseExpirer.GONE) {
+            response.setTTL(seconds).setGrantedTTL(lease.ttl());
+            if (request.getKeys()) {
+                listings.sendKeys(call, store, response.build(), out);
+                return;
             }
         }
-        return response.build();
+        out.onNext(response.build());
+        out.onCompleted();
+    }
+
+    /** Throws the call's error unless its user may read all keys of these leases. */
+    private void checkRead(CallContext call, List<Long> leases, Store store) {
+        Refusal refusal =
+                guard.checkLeaseRead(AuthenticationInterceptor.caller(call), leases, store);
+        if (refusal != null) {
+            throw EtcdError.of(refusal).exception();
+        }
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
+        CallContext call = CallContext.current();
+        executor.readers().scan(call, out, () -> sendLeases(call, out));
+    }
+
+    private void sendLeases(CallContext call, StreamObserver<LeaseLeasesResponse> out) {
         Store store = executor.replica().store();
-        List<Lease> leases = store.leases().stream().sorted(BY_EXPIRY).toList();
-        Refusal refusal =
-                guard.checkLeaseRead(
-                        AuthenticationInterceptor.caller(CallContext.current()),
-                        leases.stream().map(Lease::id).toList(),
-                        store);
-        if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
-            return;
-        }
-        LeaseLeasesResponse.Builder response =
-                LeaseLeasesResponse.newBuilder().setHeader(executor.header(store.revision()));
-        for (Lease lease : leases) {
-            response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
-        }
-        out.onNext(response.build());
-        out.onCompleted();
+        long[] ids = store.leases().stream().sorted(BY_EXPIRY).mapToLong(Lease::id).toArray();
+        checkRead(call, guard.isEnabled() ? Arrays.stream(ids).boxed().toList() : List.of(), store);
+        LeaseLeasesResponse head =
+                LeaseLeasesResponse.newBuilder()
+                        .setHeader(executor.header(store.revision()))
+                        .build();
+        listings.sendLeases(call, ids, head, out);
     }
 }

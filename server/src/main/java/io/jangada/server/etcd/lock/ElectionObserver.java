@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.lock;
 
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.v3electionpb.LeaderResponse;
 import io.jangada.kv.Event;
@@ -7,6 +8,8 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
+import io.jangada.kv.StoredEvents;
+import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
@@ -14,8 +17,10 @@ import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
+import io.jangada.server.etcd.watch.WatchMemory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +35,33 @@ import java.util.function.Supplier;
  * except the range scan.
  */
 final class ElectionObserver implements WatchDispatcher.WatchingCall {
+    /** A response exists as an object, and encoded for the socket. */
+    private static final int RESPONSE_COPIES = 2;
+
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServerCallStreamObserver<LeaderResponse> out;
     private final Span span;
     private final Function<Caller, Result> readLeaderKey;
+    private final CallContext call = CallContext.current();
     private final Executor loop;
     private final Executor reader;
     private final Supplier<@Nullable Refusal> denial;
 
     private Caller caller;
     private @Nullable CandidateListener listener;
+
+    /** The leader's key without its value, which may be large. */
     private @Nullable KeyValue leader;
+
     private @Nullable LeaderResponse unsent;
     private boolean ended;
+
+    /** The size of the last response that was sent, which the connection may still hold. */
+    private int sentBytes;
+
+    /** The memory that is reserved for that response and {@link #unsent}. */
+    private long reservedBytes;
 
     /**
      * @param span the keys of all candidates
@@ -65,7 +83,6 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         this.caller = caller;
         this.readLeaderKey = readLeaderKey;
         this.denial = denial;
-        CallContext call = CallContext.current();
         this.loop = call.eventLoop();
         this.reader = call.blockingExecutor();
         out.setOnReadyHandler(() -> loop.execute(this::flush));
@@ -92,21 +109,44 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         return refusal == null;
     }
 
-    /** Reads the current leader and watches for changes from that revision on. */
     void start() {
+        WatchMemory memory = dispatcher.memory();
+        // The request, both ends of the range and the leader's key each have the name.
+        if (!memory.tryReserveCall(call, 4L * span.key().size())) {
+            fail(memory.tooManyCalls());
+            return;
+        }
+        call.whenEnded(() ->
+                loop.execute(() -> {
+                    end();
+                    memory.calls().release(reservedBytes);
+                }));
+        readLeader();
+    }
+
+    /** Reads the current leader and watches for changes from that revision on. */
+    private void readLeader() {
         Caller currentCaller = caller;
         executor.replica()
                 .read(outcome -> {
                     switch (outcome) {
                         case ReadOutcome.Ready _ ->
-                                reader.execute(() -> {
-                                    Result found = readLeaderKey.apply(currentCaller);
-                                    loop.execute(() -> onLeaderRead(found));
-                                });
+                                reader.execute(() -> loop.execute(read(currentCaller)));
                         case ReadOutcome.Refused(Reason reason) ->
                                 loop.execute(() -> fail(EtcdError.of(reason)));
                     }
                 });
+    }
+
+    /** Reads the leader's key, and returns the next step for the event loop. */
+    private Runnable read(Caller user) {
+        try {
+            Result found = readLeaderKey.apply(user);
+            return () -> onLeaderRead(found);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            Status status = StoreReaders.statusOf(fault);
+            return () -> fail(status);
+        }
     }
 
     private void onLeaderRead(Result result) {
@@ -122,9 +162,13 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         }
         // The caller is authenticated now. The stream outlives its token.
         caller = new Caller(caller.name(), Long.MAX_VALUE);
-        leader = found.kvs().isEmpty() ? null : found.kvs().getFirst();
-        if (leader != null) {
-            sendLeader(leader, found.revision());
+        if (found.kvs().isEmpty()) {
+            leader = null;
+        } else if (!withoutValue(found.kvs().getFirst()).equals(leader)) {
+            sendLeader(found.kvs().getFirst(), found.revision());
+        }
+        if (ended) {
+            return;
         }
         listener = new CandidateListener(found.revision() + 1);
         dispatcher.watches().add(listener.watcher);
@@ -136,12 +180,20 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         private final Watcher watcher;
 
         private CandidateListener(long from) {
-            this.watcher = new Watcher(span, from, this);
+            this.watcher = new Watcher(span, from, this).withoutPrevious();
         }
 
         @Override
         public boolean events(List<Event> events, long revision) {
             loop.execute(() -> events.forEach(event -> onKeyChanged(this, event.kv(), revision)));
+            return true;
+        }
+
+        /** Reading the leader again is cheaper than reading all these events. */
+        @Override
+        public boolean largeEvents(StoredEvents events, long revision) {
+            events.close();
+            loop.execute(() -> restart(this));
             return true;
         }
 
@@ -160,7 +212,6 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         if (kv.isTombstone()) {
             restart(from);
         } else {
-            leader = kv;
             sendLeader(kv, revision);
         }
     }
@@ -169,16 +220,37 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         if (from == listener) {
             listener = null;
             dispatcher.watches().remove(from.watcher);
-            start();
+            readLeader();
         }
     }
 
+    private static KeyValue withoutValue(KeyValue kv) {
+        return new KeyValue(
+                kv.key(),
+                kv.createRevision(),
+                kv.modRevision(),
+                kv.version(),
+                Value.EMPTY,
+                kv.lease());
+    }
+
     private void sendLeader(KeyValue kv, long revision) {
-        unsent =
+        LeaderResponse response =
                 LeaderResponse.newBuilder()
                         .setHeader(executor.header(revision))
                         .setKv(ResponseMapper.keyValue(kv))
                         .build();
+        long bytes = RESPONSE_COPIES * ((long) sentBytes + response.getSerializedSize());
+        WatchMemory memory = dispatcher.memory();
+        if (bytes <= reservedBytes) {
+            memory.calls().release(reservedBytes - bytes);
+        } else if (!memory.calls().tryReserve(bytes - reservedBytes)) {
+            fail(memory.tooManyCalls());
+            return;
+        }
+        reservedBytes = bytes;
+        leader = withoutValue(kv);
+        unsent = response;
         flush();
     }
 
@@ -186,24 +258,31 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         LeaderResponse next = unsent;
         if (next != null && !ended && out.isReady()) {
             unsent = null;
+            sentBytes = next.getSerializedSize();
             out.onNext(next);
         }
     }
 
     private void fail(EtcdError error) {
+        fail(error.exception().getStatus());
+    }
+
+    private void fail(Status status) {
         if (!ended) {
             end();
-            out.onError(error.exception());
+            out.onError(status.asRuntimeException());
         }
     }
 
     private void end() {
         ended = true;
+        unsent = null;
         dispatcher.unregister(this);
         CandidateListener last = listener;
         if (last != null) {
             listener = null;
             dispatcher.watches().remove(last.watcher);
+            dispatcher.wake();
         }
     }
 }

@@ -19,10 +19,12 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
+import io.jangada.server.etcd.lease.LeaseLimit;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
@@ -127,8 +129,19 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
 
     /** Starts with the lease {@code leaseId}, or with a new lease if that is 0. */
     void start(long leaseId) {
+        // The request, the key, the predecessor's key and the encoded command hold copies.
+        long bytes = 4L * name.size() + (value == null ? 0 : 3L * value.size());
+        if (!dispatcher.memory().tryReserveCall(call, bytes)) {
+            fail(dispatcher.memory().tooManyCalls().asRuntimeException());
+            return;
+        }
         if (leaseId != 0) {
             claim(leaseId);
+            return;
+        }
+        Status full = LeaseLimit.ofBudget().check(executor.replica().store());
+        if (full != null) {
+            fail(full.asRuntimeException());
             return;
         }
         long id = LeaseService.newId();
@@ -191,24 +204,27 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
      * call's key, so it has every older one too.
      */
     private void findPredecessor() {
-        call.blockingExecutor()
-                .execute(() -> {
-                    Range.Sort youngest =
-                            new Range.Sort(Range.Order.DESCENDING, Range.Target.CREATE);
-                    Range older =
-                            Range.of(keysUnder(name))
-                                    .filter(new Range.Filter(0, 0, 0, createRevision - 1))
-                                    .sort(youngest)
-                                    .limit(1)
-                                    .withKeysOnly();
-                    Store store = executor.replica().store();
-                    Result own = store.range(Range.of(Span.of(key)).withKeysOnly());
-                    Result others = store.range(older);
-                    call.eventLoop()
-                            .execute(() ->
-                                    onScanned(
-                                            (Result.RangeResult) own, (Result.RangeResult) others));
-                });
+        call.blockingExecutor().execute(() -> call.eventLoop().execute(scan()));
+    }
+
+    /** Reads the keys of the lock, and returns the next step for the event loop. */
+    private Runnable scan() {
+        Range.Sort youngest = new Range.Sort(Range.Order.DESCENDING, Range.Target.CREATE);
+        Range older =
+                Range.of(keysUnder(name))
+                        .filter(new Range.Filter(0, 0, 0, createRevision - 1))
+                        .sort(youngest)
+                        .limit(1)
+                        .withKeysOnly();
+        Store store = executor.replica().store();
+        try {
+            Result own = store.range(Range.of(Span.of(key)).withKeysOnly());
+            Result others = store.range(older);
+            return () -> onScanned((Result.RangeResult) own, (Result.RangeResult) others);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            Status status = StoreReaders.statusOf(fault);
+            return () -> fail(status.asRuntimeException());
+        }
     }
 
     private void onScanned(Result.RangeResult own, Result.RangeResult others) {
@@ -232,7 +248,9 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         } else {
             Span next = Span.of(others.kvs().getFirst().key());
             predecessorWatcher =
-                    new Watcher(next, others.revision() + 1, new PredecessorListener());
+                    new Watcher(next, others.revision() + 1, new PredecessorListener())
+                            .withoutPuts()
+                            .withoutPrevious();
             dispatcher.watches().add(predecessorWatcher);
             dispatcher.wake();
         }
@@ -255,9 +273,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     private final class PredecessorListener implements Watcher.Listener {
         @Override
         public boolean events(List<Event> events, long revision) {
-            if (events.stream().anyMatch(event -> event.kv().isTombstone())) {
-                call.eventLoop().execute(LockWaiter.this::recheck);
-            }
+            call.eventLoop().execute(LockWaiter.this::recheck);
             return true;
         }
 
@@ -279,6 +295,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         if (old != null) {
             predecessorWatcher = null;
             dispatcher.watches().remove(old);
+            dispatcher.wake();
         }
     }
 

@@ -284,6 +284,41 @@ public final class RequestExecutor {
         }
     }
 
+    /**
+     * Rejects a write with {@code error}, unless it is the retry of one that was applied. A session
+     * records the rejection as {@link Refusal#NO_SPACE}.
+     */
+    public <T> void rejectForLackOfSpace(
+            Status error, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
+        CallContext call = CallContext.current();
+        StreamObserver<T> explaining =
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(T response) {
+                        out.onNext(response);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        out.onCompleted();
+                    }
+
+                    @Override
+                    public void onError(Throwable cause) {
+                        String text = Status.fromThrowable(cause).getDescription();
+                        out.onError(
+                                EtcdError.NO_SPACE.text().equals(text)
+                                        ? error.asRuntimeException(
+                                                Status.trailersFromThrowable(cause))
+                                        : cause);
+                    }
+                };
+        reject(
+                withSmallResponse(call, explaining, toResponse),
+                AuthenticationInterceptor.caller(call),
+                Refusal.NO_SPACE);
+    }
+
     /** Returns null if authentication is off or the caller is a user, and otherwise the reason. */
     public @Nullable Refusal checkAuthenticated(Caller caller) {
         return guard.checkLeaseRead(caller, List.of(), replica.store());
@@ -297,7 +332,7 @@ public final class RequestExecutor {
             Function<Result.Answer, T> toResponse) {
         Caller caller = AuthenticationInterceptor.caller(call);
         authorizeAndPropose(
-                authChange(call, out, toResponse),
+                withSmallResponse(call, out, toResponse),
                 caller,
                 next -> next.accept(guard.checkRoot(caller)),
                 () -> replica.encode(caller, command));
@@ -309,10 +344,13 @@ public final class RequestExecutor {
             Refusal refusal,
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
-        reject(authChange(call, out, toResponse), AuthenticationInterceptor.caller(call), refusal);
+        reject(
+                withSmallResponse(call, out, toResponse),
+                AuthenticationInterceptor.caller(call),
+                refusal);
     }
 
-    private <T> Proposal authChange(
+    private <T> Proposal withSmallResponse(
             CallContext call, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
         return new Proposal(
                 replica,

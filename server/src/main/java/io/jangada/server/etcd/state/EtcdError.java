@@ -179,11 +179,16 @@ public enum EtcdError {
 
     /** Returns the error as Go prints a gRPC status, for use inside a response message. */
     public String asGoStatusText() {
+        return asGoStatusText(exception.getStatus());
+    }
+
+    /** Like {@link #asGoStatusText()}, for any status. */
+    public static String asGoStatusText(Status status) {
         StringBuilder code = new StringBuilder();
-        for (String word : exception.getStatus().getCode().name().split("_", -1)) {
+        for (String word : status.getCode().name().split("_", -1)) {
             code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
         }
-        return "rpc error: code = " + code + " desc = " + text;
+        return "rpc error: code = " + code + " desc = " + status.getDescription();
     }
 
     /**

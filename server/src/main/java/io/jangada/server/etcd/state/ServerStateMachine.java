@@ -50,7 +50,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     /**
      * @param database a database that is already open
-     * @param onBatchApplied runs after each batch of commands is visible in the store
+     * @param onBatchApplied runs after each batch of commands is visible in the store, and after
+     *     the store has moved to disk
      * @param lingerNanos supplies the desired delay between two batches, in nanoseconds
      */
     public ServerStateMachine(
@@ -217,7 +218,12 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public boolean maintain() {
-        return database.maintain();
+        boolean onDisk = database.store().isOnDisk();
+        boolean more = database.maintain();
+        if (database.store().isOnDisk() != onDisk) {
+            onBatchApplied.run(); // Watchers must let go of the old store without a further write.
+        }
+        return more;
     }
 
     @Override

@@ -5,14 +5,32 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * A watch response without its watch ID, encoded once and shared by all watchers that receive it.
- *
- * @param header the encoded field that precedes the watch ID
- * @param body the encoded fields that follow it
- * @param events the number of events in the response
+ * Its memory is counted once, however many queues hold it. Thread-safe.
  */
-record EncodedWatchResponse(ByteString header, ByteString body, int events) {
+final class EncodedWatchResponse {
+    /** This object, its byte strings and their arrays. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private final ByteString header;
+    private final ByteString body;
+    private final int events;
+    private final AtomicInteger holders = new AtomicInteger();
+
+    /**
+     * @param header the encoded field that precedes the watch ID
+     * @param body the encoded fields that follow it
+     * @param events the number of events in the response
+     */
+    EncodedWatchResponse(ByteString header, ByteString body, int events) {
+        this.header = header;
+        this.body = body;
+        this.events = events;
+    }
+
     /** Encodes {@code response} without its watch ID. */
     static EncodedWatchResponse of(WatchResponse response) {
         WatchResponse.Builder first = WatchResponse.newBuilder();
@@ -25,9 +43,36 @@ record EncodedWatchResponse(ByteString header, ByteString body, int events) {
                 response.getEventsCount());
     }
 
+    ByteString header() {
+        return header;
+    }
+
+    ByteString body() {
+        return body;
+    }
+
+    int events() {
+        return events;
+    }
+
     /** Returns the encoded size without a watch ID. */
     int bytes() {
         return header.size() + body.size();
+    }
+
+    /** Whether a queue holds this response, so that another one costs no memory. */
+    boolean isHeld() {
+        return holders.get() > 0;
+    }
+
+    /** Notes that one more queue holds this response. Returns the memory that this adds. */
+    long hold() {
+        return holders.getAndIncrement() == 0 ? OVERHEAD_BYTES + (long) bytes() : 0;
+    }
+
+    /** Undoes {@link #hold}. Returns the memory that this frees. */
+    long drop() {
+        return holders.decrementAndGet() == 0 ? OVERHEAD_BYTES + (long) bytes() : 0;
     }
 
     /** Decodes the response, which has no watch ID. */

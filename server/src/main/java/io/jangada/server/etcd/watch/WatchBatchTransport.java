@@ -28,15 +28,15 @@ import java.util.function.Function;
 /**
  * Sends a batch of watch responses in one write. Armeria sends each message by itself and takes the
  * next only afterwards, which costs more than most watch responses do. So Armeria is given one
- * empty placeholder message per {@link WatchResponseBatch}, and {@link #replacePlaceholders}
- * replaces it with the batch when the connection is ready.
+ * empty placeholder message per {@link WatchOutput}, and {@link #replacePlaceholders} replaces it
+ * with the batch when the connection is ready.
  */
 public final class WatchBatchTransport {
     /** The batches whose placeholders are on their way. Owned by the call's event loop. */
-    private static final AttributeKey<Queue<WatchResponseBatch>> PENDING_BATCHES =
+    private static final AttributeKey<Queue<WatchOutput>> PENDING_BATCHES =
             AttributeKey.valueOf(WatchBatchTransport.class, "ANNOUNCED");
 
-    private static final MethodDescriptor<WatchRequest, WatchResponseBatch> WATCH =
+    private static final MethodDescriptor<WatchRequest, WatchOutput> WATCH =
             WatchGrpc.getWatchMethod().toBuilder(
                             WatchGrpc.getWatchMethod().getRequestMarshaller(),
                             new UnsupportedMarshaller())
@@ -48,7 +48,7 @@ public final class WatchBatchTransport {
 
     /** Defines the Watch service with a handler that responds in batches. */
     static ServerServiceDefinition of(
-            ServerCalls.BidiStreamingMethod<WatchRequest, WatchResponseBatch> watch) {
+            ServerCalls.BidiStreamingMethod<WatchRequest, WatchOutput> watch) {
         return service(WATCH, ServerCalls.asyncBidiStreamingCall(watch));
     }
 
@@ -69,7 +69,7 @@ public final class WatchBatchTransport {
      * unchanged.
      */
     public static ServerServiceDefinition withSeparateMessages(ServerServiceDefinition service) {
-        return withSender(service, out -> batch -> batch.toMessages().forEach(out::sendMessage));
+        return withSender(service, out -> batch -> batch.sendMessages(out));
     }
 
     /**
@@ -80,7 +80,7 @@ public final class WatchBatchTransport {
         return withSender(
                 service,
                 out -> {
-                    Queue<WatchResponseBatch> pending =
+                    Queue<WatchOutput> pending =
                             Objects.requireNonNull(
                                     ServiceRequestContext.current().attr(PENDING_BATCHES));
                     return batch -> {
@@ -94,14 +94,13 @@ public final class WatchBatchTransport {
     @SuppressWarnings("unchecked") // The method was found by its name.
     private static ServerServiceDefinition withSender(
             ServerServiceDefinition service,
-            Function<ServerCall<WatchRequest, WatchResponse>, Consumer<WatchResponseBatch>>
-                    sender) {
+            Function<ServerCall<WatchRequest, WatchResponse>, Consumer<WatchOutput>> sender) {
         ServerMethodDefinition<?, ?> watch = service.getMethod(WATCH.getFullMethodName());
         if (watch == null) {
             return service;
         }
-        ServerCallHandler<WatchRequest, WatchResponseBatch> inner =
-                (ServerCallHandler<WatchRequest, WatchResponseBatch>) watch.getServerCallHandler();
+        ServerCallHandler<WatchRequest, WatchOutput> inner =
+                (ServerCallHandler<WatchRequest, WatchOutput>) watch.getServerCallHandler();
         return service(
                 WatchGrpc.getWatchMethod(),
                 (call, headers) ->
@@ -114,11 +113,11 @@ public final class WatchBatchTransport {
             if (!call.path().equals(PATH)) {
                 return service.serve(call, request);
             }
-            Queue<WatchResponseBatch> pending = new ArrayDeque<>();
+            Queue<WatchOutput> pending = new ArrayDeque<>();
             call.setAttr(PENDING_BATCHES, pending);
             return service.serve(call, request)
                     .mapData(data -> {
-                        WatchResponseBatch batch = pending.poll();
+                        WatchOutput batch = pending.poll();
                         if (batch == null) {
                             return data; // the error body for a request that is not gRPC
                         }
@@ -129,18 +128,17 @@ public final class WatchBatchTransport {
         });
     }
 
-    private static final class BatchingCall extends ServerCall<WatchRequest, WatchResponseBatch> {
+    private static final class BatchingCall extends ServerCall<WatchRequest, WatchOutput> {
         private final ServerCall<WatchRequest, WatchResponse> out;
-        private final Consumer<WatchResponseBatch> sender;
+        private final Consumer<WatchOutput> sender;
 
-        BatchingCall(
-                ServerCall<WatchRequest, WatchResponse> out, Consumer<WatchResponseBatch> sender) {
+        BatchingCall(ServerCall<WatchRequest, WatchResponse> out, Consumer<WatchOutput> sender) {
             this.out = out;
             this.sender = sender;
         }
 
         @Override
-        public void sendMessage(WatchResponseBatch batch) {
+        public void sendMessage(WatchOutput batch) {
             sender.accept(batch);
         }
 
@@ -170,21 +168,21 @@ public final class WatchBatchTransport {
         }
 
         @Override
-        public MethodDescriptor<WatchRequest, WatchResponseBatch> getMethodDescriptor() {
+        public MethodDescriptor<WatchRequest, WatchOutput> getMethodDescriptor() {
             return WATCH;
         }
     }
 
     private static final class UnsupportedMarshaller
-            implements MethodDescriptor.Marshaller<WatchResponseBatch> {
+            implements MethodDescriptor.Marshaller<WatchOutput> {
         @Override
-        public InputStream stream(WatchResponseBatch batch) {
+        public InputStream stream(WatchOutput batch) {
             throw new UnsupportedOperationException(
                     "a batch of watch responses is never marshalled as one message");
         }
 
         @Override
-        public WatchResponseBatch parse(InputStream stream) {
+        public WatchOutput parse(InputStream stream) {
             throw new UnsupportedOperationException("the server never parses watch responses");
         }
     }

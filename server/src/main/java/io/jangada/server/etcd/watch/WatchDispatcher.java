@@ -2,11 +2,14 @@ package io.jangada.server.etcd.watch;
 
 import io.jangada.kv.Store;
 import io.jangada.kv.Watches;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -33,14 +36,19 @@ public final class WatchDispatcher implements AutoCloseable {
      */
     private static final int UNWATCHED_BATCHES_MAX = 256;
 
+    private static final long STALL_CHECK_NANOS = 1_000_000_000;
+
+    private static final String ABORTED =
+            "watch dispatch failed; all watch, lock and election calls were ended, so that their"
+                    + " clients retry";
     private static final long ABORT_RETRY_NANOS = 25_000_000;
     private static final int ABORT_ATTEMPTS_MAX = 1000;
 
     private final Supplier<Store> stores;
     private final Watches watches;
     private final WatchFanOutDelay fanOutDelay = new WatchFanOutDelay();
-    private final WatchMemoryLimit memory = WatchMemoryLimit.ofHeap();
-    private final WatchMemoryLimit sendBuffers = WatchMemoryLimit.ofSendBuffers();
+    private final WatchMemory memory;
+    private final long stallCheckNanos;
     private volatile boolean closed;
 
     /** Tasks submitted after {@link #close} are discarded. */
@@ -101,6 +109,16 @@ public final class WatchDispatcher implements AutoCloseable {
      * @param authRevision supplies a number that changes whenever any permission does
      */
     public WatchDispatcher(Supplier<Store> stores, LongSupplier authRevision) {
+        this(stores, authRevision, WatchMemory.of(MemoryBudget.current()), STALL_CHECK_NANOS);
+    }
+
+    WatchDispatcher(
+            Supplier<Store> stores,
+            LongSupplier authRevision,
+            WatchMemory memory,
+            long stallCheckNanos) {
+        this.memory = memory;
+        this.stallCheckNanos = stallCheckNanos;
         this.stores = stores;
         this.watches = new Watches(stores);
         this.authRevision = authRevision;
@@ -117,9 +135,10 @@ public final class WatchDispatcher implements AutoCloseable {
             lastAuthRevision = now;
             calls.forEach(WatchingCall::checkPermissions);
         }
-        if (watches.isWatched()
-                || ++unwatchedBatches >= UNWATCHED_BATCHES_MAX
-                || pollCompactedOrReplaced()) {
+        // The poll comes first, because it also drops this class's reference to an old store.
+        if (pollCompactedOrReplaced()
+                || watches.isWatched()
+                || ++unwatchedBatches >= UNWATCHED_BATCHES_MAX) {
             unwatchedBatches = 0;
             wake();
         }
@@ -154,14 +173,7 @@ public final class WatchDispatcher implements AutoCloseable {
         do {
             seen = wakes.get();
             try {
-                boolean more = true;
-                while (more) {
-                    // One step, for the watchers that have waited longest.
-                    more = watches.doWork();
-                    streamsToFlush.forEach(
-                            stream -> dispatchedResponses += stream.flushToEventLoop());
-                    streamsToFlush.clear();
-                }
+                while (step()) {}
                 encoder.clear();
                 pauseForFanOut();
             } catch (RuntimeException | Error fault) {
@@ -170,19 +182,30 @@ public final class WatchDispatcher implements AutoCloseable {
         } while (wakes.addAndGet(-seen) != 0);
     }
 
+    /** Serves the watchers that have waited longest. Returns whether more work remains. */
+    private boolean step() {
+        try {
+            return !closed && watches.doWork();
+        } finally {
+            // Also after a failure, because staged responses hold memory and pins.
+            streamsToFlush.forEach(stream -> dispatchedResponses += stream.flushToEventLoop());
+            streamsToFlush.clear();
+        }
+    }
+
     /**
-     * Ends all calls after a bug or a lack of memory, so that clients watch again instead of
-     * waiting forever. That can itself run out of memory, so it is retried.
+     * Ends all calls after a failed read, a bug or a lack of memory, so that clients watch again
+     * instead of waiting forever. That can itself run out of memory, so it is retried.
      */
     private void abortAllCalls(Throwable fault) {
         for (int attempt = 0; attempt < ABORT_ATTEMPTS_MAX; attempt++) {
             try {
                 calls.forEach(WatchingCall::stop);
-                LOG.log(
-                        System.Logger.Level.ERROR,
-                        "watch dispatch failed; all watch, lock and election calls were ended, so"
-                                + " that their clients retry",
-                        fault);
+                if (fault instanceof EngineException) { // The member is about to stop or restart.
+                    LOG.log(System.Logger.Level.WARNING, ABORTED + ": " + fault.getMessage());
+                } else {
+                    LOG.log(System.Logger.Level.ERROR, ABORTED, fault);
+                }
                 return;
             } catch (RuntimeException | Error again) {
                 LockSupport.parkNanos(ABORT_RETRY_NANOS);
@@ -203,12 +226,19 @@ public final class WatchDispatcher implements AutoCloseable {
         streamsToFlush.add(stream);
     }
 
-    WatchMemoryLimit memory() {
+    public WatchMemory memory() {
         return memory;
     }
 
-    WatchMemoryLimit sendBuffers() {
-        return sendBuffers;
+    /** How often a stream whose client is not reading checks whether it has to end. */
+    long stallCheckNanos() {
+        return stallCheckNanos;
+    }
+
+    /** Runs {@code action} on the watch thread, after all earlier requests to {@link #watches}. */
+    public void afterRequests(Runnable action) {
+        watches.progress(List.of(), _ -> action.run());
+        wake();
     }
 
     WatchEventEncoder encoder() {
@@ -226,9 +256,8 @@ public final class WatchDispatcher implements AutoCloseable {
         calls.remove(call);
     }
 
-    /** Adjusts the number of events that are buffered for clients. */
-    void addPendingEvents(int change) {
-        eventsWaiting.add(change);
+    WatchSendQueue newSendQueue() {
+        return new WatchSendQueue(memory.queued(), eventsWaiting);
     }
 
     void addSentEvents(int events) {
@@ -255,6 +284,10 @@ public final class WatchDispatcher implements AutoCloseable {
                 "etcd_debugging_mvcc_events_total",
                 "Total number of events sent by this member.",
                 eventsSent.sum());
+        out.gauge(
+                "jangada_watch_memory_bytes",
+                "Memory reserved for watch, lock and election calls and their unsent responses.",
+                memory.reservedBytes());
     }
 
     /** Ends all calls, so that their clients move to other members. */

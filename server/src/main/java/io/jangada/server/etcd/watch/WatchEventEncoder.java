@@ -21,22 +21,18 @@ final class WatchEventEncoder {
             EncodedWatchResponse.of(WatchResponse.getDefaultInstance());
 
     private List<Event> lastEvents = List.of();
-    private boolean withPrevKv;
     private long revision;
     private EncodedWatchResponse cached = EMPTY;
 
     /**
-     * @param withPrevKv whether to include the previous key-value pairs
      * @param revision the store's revision, for the header
      */
-    @SuppressWarnings("ReferenceEquality") // Watchers of the same range get the same list.
-    EncodedWatchResponse encodeCached(
-            List<Event> events, boolean withPrevKv, long revision, RequestExecutor executor) {
-        if (events != lastEvents || this.withPrevKv != withPrevKv || this.revision != revision) {
+    @SuppressWarnings("ReferenceEquality") // Watchers of the same events get the same list.
+    EncodedWatchResponse encodeCached(List<Event> events, long revision, RequestExecutor executor) {
+        if (events != lastEvents || this.revision != revision) {
             clear(); // the previous response may be large
-            cached = encode(events, withPrevKv, executor.header(revision));
+            cached = encode(events, executor.header(revision));
             lastEvents = events;
-            this.withPrevKv = withPrevKv;
             this.revision = revision;
         }
         return cached;
@@ -46,14 +42,13 @@ final class WatchEventEncoder {
      * Encodes a batch of events at a time, because the protobuf objects of a large revision take
      * several times its encoded size. Encoded messages that follow each other parse as one.
      */
-    private static EncodedWatchResponse encode(
-            List<Event> events, boolean withPrevKv, ResponseHeader header) {
+    private static EncodedWatchResponse encode(List<Event> events, ResponseHeader header) {
         ByteString encoded = ByteString.EMPTY;
         for (int first = 0; first < events.size(); first += BATCH_EVENTS) {
             WatchResponse.Builder batch = WatchResponse.newBuilder();
             for (Event event :
                     events.subList(first, Math.min(events.size(), first + BATCH_EVENTS))) {
-                batch.addEvents(ResponseMapper.event(event, withPrevKv));
+                batch.addEvents(ResponseMapper.event(event, true));
             }
             encoded = encoded.concat(batch.build().toByteString());
         }

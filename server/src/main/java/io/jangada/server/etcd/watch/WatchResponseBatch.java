@@ -1,14 +1,16 @@
 package io.jangada.server.etcd.watch;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 
+import io.grpc.ServerCall;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.metrics.GrpcMetricsInterceptor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -18,7 +20,7 @@ import java.util.List;
  * @param bytes the size of the messages without their gRPC prefixes
  */
 record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes)
-        implements GrpcMetricsInterceptor.MessageBatch {
+        implements WatchOutput {
     /** The gRPC prefix of each message: a compression flag and the length. */
     static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
@@ -46,11 +48,16 @@ record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes
         return new WatchResponseBatch(addressed, bytes);
     }
 
-    /**
-     * Encodes the batch in a direct buffer, which a socket can send without a copy. The caller
-     * releases it.
-     */
-    ByteBuf encode(ByteBufAllocator allocator) {
+    /** Returns one response as a gRPC message, without a copy of its events. */
+    static ByteString frame(AddressedResponse response) {
+        return ByteString.copyFrom(ByteBuffer.allocate(PREFIX_BYTES).putInt(1, response.bytes()))
+                .concat(response.encode().header())
+                .concat(WatchResponse.newBuilder().setWatchId(response.id()).build().toByteString())
+                .concat(response.encode().body());
+    }
+
+    @Override
+    public ByteBuf encode(ByteBufAllocator allocator) {
         int size = bytes + messages() * PREFIX_BYTES;
         ByteBuf frames = allocator.directBuffer(size);
         CodedOutputStream out = CodedOutputStream.newInstance(frames.nioBuffer(0, size));
@@ -77,6 +84,11 @@ record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes
             out.writeInt64(WatchResponse.WATCH_ID_FIELD_NUMBER, response.id());
         }
         out.writeRawBytes(response.encode().body());
+    }
+
+    @Override
+    public void sendMessages(ServerCall<?, WatchResponse> call) {
+        toMessages().forEach(call::sendMessage);
     }
 
     /** Returns the responses as separate messages. */

@@ -36,13 +36,30 @@ public final class WatchService implements BindableService {
         return WatchBatchTransport.of(this::watch);
     }
 
-    private StreamObserver<WatchRequest> watch(StreamObserver<WatchResponseBatch> out) {
+    private StreamObserver<WatchRequest> watch(StreamObserver<WatchOutput> out) {
+        WatchMemory memory = dispatcher.memory();
+        CallContext call = CallContext.current();
+        if (!memory.tryReserveCall(call, 0)) {
+            out.onError(memory.tooManyCalls().asRuntimeException());
+            return new IgnoredRequests();
+        }
         return new WatchStream(
                 executor,
                 dispatcher,
                 limits,
                 guard,
-                (ServerCallStreamObserver<WatchResponseBatch>) out,
-                CallContext.current());
+                (ServerCallStreamObserver<WatchOutput>) out,
+                call);
+    }
+
+    private static final class IgnoredRequests implements StreamObserver<WatchRequest> {
+        @Override
+        public void onNext(WatchRequest request) {}
+
+        @Override
+        public void onError(Throwable cause) {}
+
+        @Override
+        public void onCompleted() {}
     }
 }

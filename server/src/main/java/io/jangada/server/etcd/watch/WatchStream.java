@@ -23,8 +23,6 @@ import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,9 +35,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * One client's watch stream and its watchers. Owned by the connection's event loop, except for
@@ -48,37 +45,30 @@ import java.util.function.Supplier;
  * <p>Unread responses are buffered up to a limit. Beyond it, the stream's watchers pause, holding
  * no events, until there is room. The stream stays open when the client half-closes it.
  */
-final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher.WatchingCall {
+final class WatchStream
+        implements StreamObserver<WatchRequest>, WatchDispatcher.WatchingCall, WatchSender.Owner {
     /** The watch ID of a response that is about no watcher, or about all. */
     static final long NO_WATCH_ID = -1;
-
-    private static final long BUFFERED_BYTES_MAX = 1 << 20;
-
-    /**
-     * The size at which a batch is closed. It bounds what the transport holds for a slow reader.
-     */
-    private static final int BATCH_BYTES = 1 << 16;
 
     /** Beyond this many, the ID of a stream's oldest compacted watcher is dropped. */
     private static final int COMPACTED_MAX = 10_000;
 
-    /** How long a watcher waits before it asks again for the memory of a large response. */
-    private static final long MEMORY_RETRY_MILLIS = 250;
+    /** The heap of one such ID. */
+    private static final int COMPACTED_ID_BYTES = 80;
 
-    /** etcd's clients resume a stream that ends as UNAVAILABLE from their last revision. */
-    private static final Status NO_SEND_BUFFER =
-            Status.UNAVAILABLE.withDescription(
-                    "etcdserver: too much memory is in use for unsent watch responses; watch"
-                            + " again");
+    /** Control responses may queue up to this number even if the shared memory is used up. */
+    private static final int QUEUED_CONTROL_MAX = 1000;
 
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
     private final Guard guard;
     private final CallContext call;
-    private final ServerCallStreamObserver<WatchResponseBatch> out;
+    private final ServerCallStreamObserver<WatchOutput> out;
     private final ScheduledExecutorService loop;
     private final ScheduledFuture<?> progressTimer;
+    private final WatchSendQueue queue;
+    private final WatchSender sender;
 
     /** The user who opened the stream. The stream outlives the user's token. */
     private final String user;
@@ -87,7 +77,6 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
     private long checkedAuthRevision;
 
     private final Map<Long, WatchSubscription> subscriptions = new HashMap<>();
-    private final ArrayDeque<QueuedResponse> sendQueue = new ArrayDeque<>();
     private long nextId;
 
     /**
@@ -101,53 +90,29 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
 
     private boolean ended;
 
-    /** The bytes of responses that were handed to the event loop and are not sent yet. */
-    private final AtomicLong bufferedBytes = new AtomicLong();
+    /** Whether the watch thread has a request for the whole stream's progress. */
+    private boolean progressInFlight;
 
-    /**
-     * A response that is not sent yet.
-     *
-     * @param to the watcher whose events it carries, or null for a control response
-     */
-    private record QueuedResponse(
-            @Nullable WatchSubscription to, long id, EncodedWatchResponse encode)
-            implements WatchResponseBatch.AddressedResponse {}
+    /** The client's progress requests that wait for that one, and then go together. */
+    private int progressWaiting;
 
-    /**
-     * Responses not yet handed to the event loop. The watch thread owns this list and its byte
-     * count.
-     */
-    private List<QueuedResponse> staged = new ArrayList<>();
-
-    private long stagedBytes;
-
-    /** The {@link WatchMemoryLimit} reserved for {@link #staged}; the watch thread owns it. */
-    private long stagedReservedBytes;
-
-    /**
-     * The memory reserved for responses on the event loop, until the connection has sent all of
-     * them.
-     */
-    private long reservedBytes;
-
-    /** The send buffer reserved for the last batch, and for the one before it. */
-    private long lastBufferBytes;
-
-    private long previousBufferBytes;
-
-    /** Whether an empty batch follows the last response; see {@link #pollFlushed}. */
-    private boolean flushRequested;
+    /** Whether the watch thread has the periodic requests for progress. */
+    private boolean periodicInFlight;
 
     /** The watchers that are paused for lack of room. */
     private final Set<WatchSubscription> paused = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean retryRequested = new AtomicBoolean();
 
     WatchStream(
             RequestExecutor executor,
             WatchDispatcher dispatcher,
             ServiceLimits limits,
             Guard guard,
-            ServerCallStreamObserver<WatchResponseBatch> out,
+            ServerCallStreamObserver<WatchOutput> out,
             CallContext call) {
+        this.queue = dispatcher.newSendQueue();
+        this.sender = new WatchSender(dispatcher, queue, out, call, this);
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.limits = limits;
@@ -160,7 +125,12 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
         this.progressTimer =
                 loop.scheduleAtFixedRate(
                         this::sendPeriodicProgress, first, first, TimeUnit.MILLISECONDS);
-        out.setOnReadyHandler(() -> loop.execute(this::drain));
+        out.setOnReadyHandler(() -> loop.execute(sender::drain));
+        call.whenEnded(() ->
+                loop.execute(() -> {
+                    end();
+                    sender.releaseTransport();
+                }));
         out.setOnCancelHandler(() -> loop.execute(this::end));
         this.user = AuthenticationInterceptor.caller(call).name();
         this.checkedAuthRevision = guard.revision();
@@ -200,7 +170,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-            case PROGRESS_REQUEST -> sendStreamProgress();
+            case PROGRESS_REQUEST -> sendStreamProgress(1);
             case REQUESTUNION_NOT_SET -> {} // etcd also ignores an empty request.
         }
     }
@@ -218,6 +188,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
             refusal = EtcdError.COMPACTED.text();
         } else if (id != 0 && subscriptions.containsKey(id)) {
             refusal = "mvcc: duplicate watch ID provided on the WatchStream";
+        } else if (!dispatcher.memory().calls().tryReserve(WatchSubscription.heapBytes(span))) {
+            refusal = EtcdError.asGoStatusText(dispatcher.memory().tooManyCalls());
         }
         if (refusal != null) {
             send(
@@ -240,11 +212,11 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
         WatchSubscription subscription =
                 new WatchSubscription(this, id, request, limits.receiveBytesMax(), span, from);
         subscriptions.put(id, subscription);
-        compacted.remove(id);
+        boolean _ = forgetCompacted(id);
         created++;
-        send(responseBuilder(id, revision).setCreated(true).build());
         dispatcher.watches().add(subscription.watcher());
         dispatcher.wake();
+        send(responseBuilder(id, revision).setCreated(true).build());
     }
 
     /** Returns why this client may not watch {@code span}, or null if it may. */
@@ -267,30 +239,72 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
     private void cancel(long id) {
         WatchSubscription subscription = subscriptions.remove(id);
         if (subscription != null) {
-            dispatcher.watches().remove(subscription.watcher());
-            dispatcher.wake();
+            subscription.markCancelled();
+            remove(List.of(subscription));
         }
-        if (subscription != null || compacted.remove(id)) {
+        if (subscription != null || forgetCompacted(id)) {
             long revision = executor.replica().store().revision();
             send(responseBuilder(id, revision).setCanceled(true).build());
         }
     }
 
-    /** Sends one progress notification for the whole stream, unless a watcher is behind. */
-    private void sendStreamProgress() {
+    /** Removes watchers, and releases their memory when the watch thread has let go of them. */
+    private void remove(Collection<WatchSubscription> watchers) {
+        long bytes = 0;
+        for (WatchSubscription each : watchers) {
+            dispatcher.watches().remove(each.watcher());
+            paused.remove(each);
+            bytes += WatchSubscription.heapBytes(each.span());
+        }
+        long released = bytes;
+        WatchMemoryLimit memory = dispatcher.memory().calls();
+        dispatcher.afterRequests(() -> memory.release(released));
+    }
+
+    private boolean forgetCompacted(long id) {
+        boolean known = compacted.remove(id);
+        if (known) {
+            dispatcher.memory().calls().release(COMPACTED_ID_BYTES);
+        }
+        return known;
+    }
+
+    /**
+     * Sends progress notifications for the whole stream, unless a watcher is behind. Each request
+     * to the watch thread lists all watchers, so only one is in flight.
+     */
+    private void sendStreamProgress(int notifications) {
+        if (progressInFlight) {
+            progressWaiting = Math.min(progressWaiting + notifications, QUEUED_CONTROL_MAX);
+            return;
+        }
+        progressInFlight = true;
         long before = created;
         requestProgress(
                 List.copyOf(subscriptions.values()),
                 NO_WATCH_ID,
+                notifications,
                 () -> {
                     if (created == before) {
                         return true;
                     }
                     // A watcher created in the meantime may still lack past events, and the client
                     // would apply this notification to it too.
-                    sendStreamProgress();
+                    sendStreamProgress(notifications);
                     return false;
                 });
+        afterRequests(() -> {
+            int waiting = progressWaiting;
+            progressInFlight = false;
+            progressWaiting = 0;
+            if (waiting > 0 && !ended) {
+                sendStreamProgress(waiting);
+            }
+        });
+    }
+
+    private void afterRequests(Runnable action) {
+        dispatcher.afterRequests(() -> loop.execute(action));
     }
 
     /**
@@ -298,7 +312,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
      * ready.
      */
     private void requestProgress(
-            List<WatchSubscription> targets, long id, BooleanSupplier stillValid) {
+            List<WatchSubscription> targets,
+            long id,
+            int notifications,
+            BooleanSupplier stillValid) {
         if (targets.isEmpty()) {
             return;
         }
@@ -312,7 +329,9 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
                             flushToEventLoop(); // earlier events come first
                             loop.execute(() -> {
                                 if (!ended && stillValid.getAsBoolean()) {
-                                    send(response);
+                                    for (int i = 0; i < notifications; i++) {
+                                        send(response);
+                                    }
                                 }
                             });
                         });
@@ -324,102 +343,70 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
      * because they would pile up.
      */
     private void sendPeriodicProgress() {
-        if (!sendQueue.isEmpty() || !out.isReady()) {
+        if (periodicInFlight || queue.size() > 0 || !out.isReady()) {
             return;
         }
         for (WatchSubscription each : List.copyOf(subscriptions.values())) {
             if (each.pollProgressDue()) {
                 requestProgress(
-                        List.of(each), each.id(), () -> subscriptions.get(each.id()) == each);
+                        List.of(each), each.id(), 1, () -> subscriptions.get(each.id()) == each);
+                periodicInFlight = true;
             }
+        }
+        if (periodicInFlight) {
+            afterRequests(() -> periodicInFlight = false);
         }
     }
 
-    private WatchResponse.Builder responseBuilder(long id, long revision) {
+    WatchResponse.Builder responseBuilder(long id, long revision) {
         return WatchResponse.newBuilder().setHeader(executor.header(revision)).setWatchId(id);
     }
 
-    /** Encodes the response for {@code events}. Called on the watch thread. */
-    EncodedWatchResponse encode(List<Event> events, boolean withPrevKv, long revision) {
-        return dispatcher.encoder().encodeCached(events, withPrevKv, revision, executor);
-    }
-
     /**
-     * Queues responses for a watcher. Returns false if there is no room; the watcher is then
-     * resumed when there is. Called on the watch thread.
+     * Queues the response with a watcher's events. Returns false if there is no room; the watcher
+     * is then resumed when there is. Called on the watch thread.
      */
-    boolean offer(WatchSubscription to, List<EncodedWatchResponse> responses) {
-        if (!hasRoom()) {
-            paused.add(to);
-            // Check again: the event loop may have drained the buffer just before the watcher was
-            // added.
-            if (!hasRoom()) {
-                return false;
-            }
+    boolean offer(WatchSubscription to, List<Event> events, long revision) {
+        if (!queue.hasRoom()) {
+            return pause(to);
         }
-        stage(to, responses);
+        EncodedWatchResponse whole = dispatcher.encoder().encodeCached(events, revision, executor);
+        if (!queue.hasRoomFor(whole)) {
+            return pause(to);
+        }
+        for (EncodedWatchResponse encoded : to.fragment(whole)) {
+            stage(new WatchSendQueue.Entry(to, to.id(), encoded, null));
+        }
         return true;
     }
 
-    /**
-     * Offers a response that counts against {@link WatchMemoryLimit}, and builds it only if there
-     * is room. A watcher whose response can never fit is cancelled.
-     */
-    boolean offerLarge(
-            WatchSubscription to,
-            Supplier<List<EncodedWatchResponse>> responses,
-            long bytes,
-            long revision) {
-        WatchMemoryLimit memory = dispatcher.memory();
-        if (bytes > memory.bytesMax()) {
-            cancelOversized(to, revision, memory.bytesMax());
-            return false;
+    /** Like {@link #offer}, for events that are read while they are sent. */
+    boolean offerLarge(WatchSubscription to, LargeWatchResponse response) {
+        if (!queue.hasRoomForLarge()) {
+            return pause(to);
         }
-        if (!hasRoom() || !memory.tryReserve(bytes)) {
-            paused.add(to);
-            var _ = loop.schedule(this::drain, MEMORY_RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            return false;
-        }
-        stagedReservedBytes += bytes;
-        stage(to, responses.get());
+        stage(WatchSendQueue.Entry.of(to, to.id(), response));
         return true;
     }
 
-    private void cancelOversized(WatchSubscription watcher, long revision, long bytesMax) {
-        String reason =
-                "etcdserver: the events up to revision %d exceed this member's limit of %d bytes; read the keys again and watch from the current revision"
-                        .formatted(revision, bytesMax);
-        dispatcher.watches().remove(watcher.watcher());
-        dispatcher.wake();
-        flushToEventLoop(); // earlier events come first
-        loop.execute(() -> {
-            if (subscriptions.remove(watcher.id(), watcher)) {
-                send(
-                        responseBuilder(watcher.id(), revision)
-                                .setCanceled(true)
-                                .setCancelReason(reason)
-                                .build());
-            }
-        });
+    private boolean pause(WatchSubscription watcher) {
+        paused.add(watcher);
+        // No write of this stream follows if it has drained meanwhile, or if others hold the
+        // memory.
+        if (!retryRequested.getAndSet(true)) {
+            loop.execute(() -> {
+                retryRequested.set(false);
+                sender.retryLater();
+            });
+        }
+        return false;
     }
 
-    boolean isJson() {
-        return call.isJson();
-    }
-
-    private void stage(WatchSubscription to, List<EncodedWatchResponse> responses) {
-        if (staged.isEmpty()) {
+    private void stage(WatchSendQueue.Entry response) {
+        if (!queue.hasStaged()) {
             dispatcher.scheduleFlush(this);
         }
-        for (EncodedWatchResponse encoded : responses) {
-            QueuedResponse response = new QueuedResponse(to, to.id(), encoded);
-            staged.add(response);
-            stagedBytes += response.bytes();
-        }
-    }
-
-    private boolean hasRoom() {
-        return bufferedBytes.get() + stagedBytes < BUFFERED_BYTES_MAX;
+        queue.stage(response);
     }
 
     /**
@@ -429,40 +416,27 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
      * @return the number of responses
      */
     int flushToEventLoop() {
-        if (staged.isEmpty()) {
+        if (!queue.hasStaged()) {
             return 0;
         }
-        List<QueuedResponse> responses = staged;
-        staged = new ArrayList<>(responses.size());
-        bufferedBytes.addAndGet(stagedBytes);
-        stagedBytes = 0;
-        long memory = stagedReservedBytes;
-        stagedReservedBytes = 0;
-        dispatcher.addPendingEvents(countEvents(responses));
+        List<WatchSendQueue.Entry> responses = queue.takeStaged();
         loop.execute(() -> {
-            reservedBytes += memory;
             enforcePermissions(); // Permissions are at least as recent as these events.
             enqueue(responses);
-            drain();
+            sender.drain();
         });
         return responses.size();
     }
 
-    private static int countEvents(Collection<QueuedResponse> responses) {
-        int events = 0;
-        for (QueuedResponse each : responses) {
-            events += each.encode().events();
-        }
-        return events;
-    }
-
     /** Queues the responses for sending, except those of cancelled watchers. */
-    private void enqueue(List<QueuedResponse> responses) {
-        List<QueuedResponse> unwanted = new ArrayList<>(0);
-        for (QueuedResponse each : responses) {
-            (subscriptions.get(each.id()) == each.to() ? sendQueue : unwanted).add(each);
+    private void enqueue(List<WatchSendQueue.Entry> responses) {
+        for (WatchSendQueue.Entry each : responses) {
+            if (subscriptions.get(each.id()) == each.to()) {
+                queue.add(each);
+            } else {
+                queue.release(List.of(each));
+            }
         }
-        releaseBuffered(unwanted);
     }
 
     /** Cancels a watcher whose next revision has been compacted. */
@@ -470,9 +444,11 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
         flushToEventLoop(); // earlier events come first
         loop.execute(() -> {
             if (subscriptions.remove(subscription.id(), subscription)) {
+                remove(List.of(subscription));
+                dispatcher.memory().calls().reserve(COMPACTED_ID_BYTES);
                 compacted.add(subscription.id());
                 if (compacted.size() > COMPACTED_MAX) {
-                    compacted.removeFirst();
+                    boolean _ = forgetCompacted(compacted.getFirst());
                 }
                 send(
                         responseBuilder(subscription.id(), 0)
@@ -483,100 +459,47 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
         });
     }
 
+    @Override
+    public void onUnsendable(WatchSubscription watcher, long revision, String reason) {
+        watcher.markCancelled();
+        if (subscriptions.remove(watcher.id(), watcher)) {
+            remove(List.of(watcher));
+            queue.addControl(
+                    responseBuilder(watcher.id(), revision)
+                            .setCanceled(true)
+                            .setCancelReason(reason)
+                            .build(),
+                    true);
+        }
+    }
+
     /** Sends a control response after all queued responses. */
     private void send(WatchResponse response) {
-        QueuedResponse last =
-                new QueuedResponse(null, response.getWatchId(), EncodedWatchResponse.of(response));
-        bufferedBytes.addAndGet(last.bytes());
-        sendQueue.add(last);
-        drain();
-    }
-
-    private void sendBatch(List<QueuedResponse> next) {
-        try {
-            WatchResponseBatch batch = WatchResponseBatch.of(next);
-            if (!reserveSendBuffer(batch.bytes())) {
-                end();
-                out.onError(NO_SEND_BUFFER.asRuntimeException());
-                return;
-            }
-            flushRequested = false;
-            out.onNext(batch);
-            dispatcher.addSentEvents(countEvents(next));
-        } catch (RuntimeException | Error fault) {
-            // Probably out of memory. The responses are lost, so the client must watch again.
-            fail(EtcdError.STOPPED);
-            throw fault;
-        } finally {
-            releaseBuffered(next);
+        WatchMemoryLimit memory = dispatcher.memory().queued();
+        if (queue.size() >= QUEUED_CONTROL_MAX && !memory.isBelow(memory.bytesMax())) {
+            abort(WatchSender.TOO_SLOW);
+        } else if (!ended) {
+            queue.addControl(response, false);
+            sender.drain();
         }
     }
 
-    /** The stream is ready, so the connection has written all but the last batch. */
-    private boolean reserveSendBuffer(int bytes) {
-        long counted = bytes > WatchMemoryLimit.UNCOUNTED_BUFFER_BYTES ? bytes : 0;
-        if (previousBufferBytes > 0) {
-            dispatcher.sendBuffers().release(previousBufferBytes);
+    @Override
+    public void onDrained() {
+        if (paused.isEmpty() || !queue.isDrained()) {
+            return;
         }
-        previousBufferBytes = lastBufferBytes;
-        boolean granted = counted == 0 || dispatcher.sendBuffers().tryReserve(counted);
-        lastBufferBytes = granted ? counted : 0;
-        return granted;
-    }
-
-    private void drain() {
-        while (!ended && !sendQueue.isEmpty() && out.isReady()) {
-            List<QueuedResponse> next = new ArrayList<>(sendQueue.size());
-            for (int bytes = 0; bytes < BATCH_BYTES && !sendQueue.isEmpty(); ) {
-                QueuedResponse response = sendQueue.remove();
-                next.add(response);
-                bytes += response.bytes();
-            }
-            sendBatch(next);
+        WatchMemoryLimit memory = dispatcher.memory().queued();
+        if (!memory.isBelow(memory.bytesMax())) {
+            sender.retryLater();
+            return;
         }
-        if (reservedBytes + lastBufferBytes + previousBufferBytes > 0 && (ended || pollFlushed())) {
-            releaseMemory();
+        for (WatchSubscription each : List.copyOf(paused)) {
+            // Remove it first: once resumed, it may pause and be added again.
+            paused.remove(each);
+            dispatcher.watches().resume(each.watcher());
         }
-        if (!paused.isEmpty() && bufferedBytes.get() < BUFFERED_BYTES_MAX / 2) {
-            for (WatchSubscription each : List.copyOf(paused)) {
-                // Remove it first: once resumed, it may pause and be added again.
-                paused.remove(each);
-                dispatcher.watches().resume(each.watcher());
-            }
-            dispatcher.wake();
-        }
-    }
-
-    /**
-     * The stream is ready again once the connection has taken a response, before it has written it.
-     * It takes an empty batch after that response only after the write.
-     */
-    private boolean pollFlushed() {
-        if (!sendQueue.isEmpty() || !out.isReady()) {
-            return false;
-        }
-        if (!flushRequested) {
-            flushRequested = true;
-            out.onNext(WatchResponseBatch.of(List.of()));
-        }
-        return out.isReady();
-    }
-
-    private void releaseMemory() {
-        dispatcher.memory().release(reservedBytes);
-        dispatcher.sendBuffers().release(lastBufferBytes + previousBufferBytes);
-        reservedBytes = 0;
-        lastBufferBytes = 0;
-        previousBufferBytes = 0;
-    }
-
-    private void releaseBuffered(Collection<QueuedResponse> responses) {
-        long bytes = 0;
-        for (QueuedResponse each : responses) {
-            bytes += each.bytes();
-        }
-        bufferedBytes.addAndGet(-bytes);
-        dispatcher.addPendingEvents(-countEvents(responses));
+        dispatcher.wake();
     }
 
     /** The client has half-closed the stream. Its watchers continue. */
@@ -589,9 +512,28 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
     }
 
     private void fail(EtcdError error) {
-        if (!ended) {
-            end();
-            out.onError(error.exception());
+        abort(error.exception().getStatus());
+    }
+
+    @Override
+    public void abort(Status status) {
+        if (ended) {
+            return;
+        }
+        // The gateway would keep a whole response for a client that does not read.
+        boolean discard = call.isJson() && !out.isReady() && status.equals(WatchSender.TOO_SLOW);
+        end();
+        out.onError(status.asRuntimeException());
+        if (discard) {
+            call.reset();
+            // If the client does not even read its socket, the reset cannot be written.
+            Runnable close =
+                    () -> {
+                        if (!call.hasEnded()) {
+                            call.closeConnection();
+                        }
+                    };
+            var _ = loop.schedule(close, dispatcher.stallCheckNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -602,11 +544,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchDispatcher
         ended = true;
         progressTimer.cancel(false);
         dispatcher.unregister(this);
-        subscriptions.values().forEach(each -> dispatcher.watches().remove(each.watcher()));
+        remove(subscriptions.values());
         subscriptions.clear();
-        releaseBuffered(sendQueue);
-        sendQueue.clear();
-        releaseMemory();
-        dispatcher.wake();
+        dispatcher.memory().calls().release((long) COMPACTED_ID_BYTES * compacted.size());
+        compacted.clear();
+        sender.close();
     }
 }

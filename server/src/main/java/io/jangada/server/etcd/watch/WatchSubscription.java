@@ -7,25 +7,29 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.kv.Event;
 import io.jangada.kv.Span;
+import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Watcher;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
-/**
- * One watcher that a client created on a stream. Filters its events and turns them into responses.
- */
+/** One watcher that a client created on a stream. Turns its events into responses. */
 final class WatchSubscription implements Watcher.Listener {
     private final WatchStream stream;
     private final long id;
-    private final WatchCreateRequest request;
-    private final int messageBytesMax;
+    private final boolean progressNotify;
+
+    /** The size from which a response is split; {@link Long#MAX_VALUE} for never. */
+    private final long messageBytesMax;
+
     private final Span span;
     private final Watcher watcher;
 
     /** Whether events were sent since the last call of {@link #pollProgressDue}. */
     private volatile boolean sentEvents;
+
+    /** Whether the client needs no more of its events. Owned by the event loop. */
+    private boolean cancelled;
 
     WatchSubscription(
             WatchStream stream,
@@ -36,10 +40,33 @@ final class WatchSubscription implements Watcher.Listener {
             long from) {
         this.stream = stream;
         this.id = id;
-        this.request = request;
-        this.messageBytesMax = messageBytesMax;
+        this.progressNotify = request.getProgressNotify();
+        this.messageBytesMax = request.getFragment() ? messageBytesMax : Long.MAX_VALUE;
         this.span = span;
-        this.watcher = new Watcher(span, from, this);
+        this.watcher = narrow(new Watcher(span, from, this), request);
+    }
+
+    private static Watcher narrow(Watcher all, WatchCreateRequest request) {
+        Watcher watcher = request.getPrevKv() ? all : all.withoutPrevious();
+        if (request.getFiltersList().contains(FilterType.NOPUT)) {
+            watcher = watcher.withoutPuts();
+        }
+        return request.getFiltersList().contains(FilterType.NODELETE)
+                ? watcher.withoutDeletes()
+                : watcher;
+    }
+
+    /** The heap that a watcher of {@code span} takes. */
+    static long heapBytes(Span span) {
+        return WatchMemory.WATCHER_BYTES + (long) span.key().size() + span.end().size();
+    }
+
+    void markCancelled() {
+        cancelled = true;
+    }
+
+    boolean isCancelled() {
+        return cancelled;
     }
 
     long id() {
@@ -61,48 +88,31 @@ final class WatchSubscription implements Watcher.Listener {
     boolean pollProgressDue() {
         boolean quiet = !sentEvents;
         sentEvents = false;
-        return quiet && request.getProgressNotify();
+        return quiet && progressNotify;
     }
 
     @Override
     public boolean events(List<Event> events, long revision) {
-        List<Event> wanted = filter(events);
-        if (wanted.isEmpty()) {
-            return true;
-        }
-        long bytes =
-                WatchMemoryLimit.bytesOf(
-                        wanted, request.getPrevKv(), request.getFragment() || stream.isJson());
-        Supplier<List<EncodedWatchResponse>> responses =
-                () -> fragment(stream.encode(wanted, request.getPrevKv(), revision));
-        boolean accepted =
-                bytes <= WatchMemoryLimit.UNCOUNTED_BYTES
-                        ? stream.offer(this, responses.get())
-                        : stream.offerLarge(
-                                this, responses, bytes, wanted.getLast().kv().modRevision());
-        if (!accepted) {
-            return false;
-        }
-        sentEvents = true;
-        return true;
+        return noteOffer(stream.offer(this, events, revision));
     }
 
-    private List<Event> filter(List<Event> events) {
-        if (request.getFiltersCount() == 0) {
-            return events;
+    @Override
+    public boolean largeEvents(StoredEvents events, long revision) {
+        WatchResponse head = stream.responseBuilder(id, revision).build();
+        return noteOffer(
+                stream.offerLarge(this, new LargeWatchResponse(events, head, messageBytesMax)));
+    }
+
+    private boolean noteOffer(boolean accepted) {
+        if (accepted) {
+            sentEvents = true;
         }
-        return events.stream()
-                .filter(each -> {
-                    boolean deletion = each.kv().isTombstone();
-                    return !request.getFiltersList()
-                            .contains(deletion ? FilterType.NODELETE : FilterType.NOPUT);
-                })
-                .toList();
+        return accepted;
     }
 
     /** Splits a large response into fragments, if the client asked for that. */
-    private List<EncodedWatchResponse> fragment(EncodedWatchResponse whole) {
-        if (!request.getFragment() || whole.bytes() < messageBytesMax) {
+    List<EncodedWatchResponse> fragment(EncodedWatchResponse whole) {
+        if (whole.bytes() < messageBytesMax) {
             return List.of(whole);
         }
         List<EncodedWatchResponse> fragments = new ArrayList<>();

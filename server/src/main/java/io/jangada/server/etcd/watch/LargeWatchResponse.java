@@ -1,0 +1,218 @@
+package io.jangada.server.etcd.watch;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+
+import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.mvccpb.Event;
+import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.kv.StoredEvents;
+import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.streaming.MessageLayout;
+import io.jangada.server.streaming.StreamedMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * Cuts events that are too large for the heap into messages: one, or fragments if the client asked
+ * for them. A gRPC message starts with its size, so one cursor measures each message without
+ * reading a value, and a second one then loads its events.
+ *
+ * <p>One thread at a time reads, and may wait for the disk. Any thread may call {@link #close},
+ * which never waits.
+ */
+final class LargeWatchResponse implements AutoCloseable {
+    private static final int EVENTS_PER_STEP = 4096;
+
+    private final StoredEvents events;
+    private final WatchResponse head;
+    private final long fragmentBytesMax;
+
+    /** Held while the events are read, because they must not be closed then. */
+    private final ReentrantLock reading = new ReentrantLock();
+
+    private volatile boolean closed;
+
+    private StoredEvents.@Nullable Cursor measuring;
+    private StoredEvents.@Nullable Cursor loading;
+
+    /** The number of events in the messages that are measured. */
+    private long measured;
+
+    /** The size of the event at which {@link #measuring} stands, if it is in no message; or 0. */
+    private int pendingBytes;
+
+    // The message that is being measured.
+    private int count;
+    private long bytes;
+    private int eventBytesMax;
+
+    /**
+     * One message.
+     *
+     * @param events the number of its events
+     * @param last whether it completes the response
+     */
+    record Part(MessageLayout layout, int events, boolean last) {}
+
+    /**
+     * @param head the response without its events
+     * @param fragmentBytesMax a fragment is smaller than this, unless it has only one event; {@link
+     *     Long#MAX_VALUE} for no fragments
+     */
+    LargeWatchResponse(StoredEvents events, WatchResponse head, long fragmentBytesMax) {
+        this.events = events;
+        this.head = head;
+        this.fragmentBytesMax = fragmentBytesMax;
+    }
+
+    long revision() {
+        return head.getHeader().getRevision();
+    }
+
+    /**
+     * Measures some more events. Returns the next message, or null if that needs another step. The
+     * previous message must have been loaded completely. Measuring stops early once a message is
+     * larger than {@link StreamedMessage#BYTES_MAX}.
+     */
+    @Nullable Part measureStep() {
+        return read(this::measure);
+    }
+
+    private @Nullable Part measure() {
+        if (measuring == null) {
+            measuring = events.cursor();
+        }
+        WatchResponse fragment = head.toBuilder().setFragment(true).build();
+        long room = fragmentBytesMax - fragment.getSerializedSize();
+        for (int step = 0; step < EVENTS_PER_STEP; step++) {
+            if (pendingBytes == 0) {
+                if (!measuring.next()) {
+                    return finishPart(head);
+                }
+                pendingBytes = sizeOf(measuring);
+            }
+            long field = MessageLayout.fieldBytes(WatchResponse.EVENTS_FIELD_NUMBER, pendingBytes);
+            if ((count > 0 && bytes + field >= room) || bytes > StreamedMessage.BYTES_MAX) {
+                return finishPart(fragment);
+            }
+            count++;
+            bytes += field;
+            eventBytesMax = Math.max(eventBytesMax, pendingBytes);
+            pendingBytes = 0;
+        }
+        return null;
+    }
+
+    private Part finishPart(WatchResponse fields) {
+        measured += count;
+        MessageLayout layout =
+                new MessageLayout(WatchResponse.getDescriptor())
+                        .addFields(fields)
+                        .addMeasured(
+                                WatchResponse.EVENTS_FIELD_NUMBER,
+                                new PartEvents(count),
+                                bytes,
+                                eventBytesMax);
+        Part part = new Part(layout, count, measured == events.size());
+        count = 0;
+        bytes = 0;
+        eventBytesMax = 0;
+        return part;
+    }
+
+    /** The events of one message, which are asked for in ascending order. */
+    private final class PartEvents implements MessageLayout.Elements {
+        private final int size;
+        private int index = -1;
+
+        PartEvents(int size) {
+            this.size = size;
+        }
+
+        @Override
+        public int count() {
+            return size;
+        }
+
+        @Override
+        public int bytes(int at) {
+            return read(() -> sizeOf(moveTo(at)));
+        }
+
+        @Override
+        public Message load(int at) {
+            return read(() -> ResponseMapper.event(moveTo(at).load(), true));
+        }
+
+        private StoredEvents.Cursor moveTo(int at) {
+            if (loading == null) {
+                loading = events.cursor();
+            }
+            while (index < at && loading.next()) {
+                index++;
+            }
+            return loading;
+        }
+    }
+
+    /** Returns the size of the message that {@link ResponseMapper#event} builds. */
+    private static int sizeOf(StoredEvents.Cursor cursor) {
+        io.jangada.kv.Event event = cursor.outline();
+        long size =
+                MessageLayout.fieldBytes(
+                        Event.KV_FIELD_NUMBER, sizeOf(event.kv(), cursor.valueSize()));
+        if (event.kv().isTombstone()) {
+            size +=
+                    CodedOutputStream.computeEnumSize(
+                            Event.TYPE_FIELD_NUMBER, Event.EventType.DELETE_VALUE);
+        }
+        if (event.prev() != null) {
+            size +=
+                    MessageLayout.fieldBytes(
+                            Event.PREV_KV_FIELD_NUMBER,
+                            sizeOf(event.prev(), cursor.previousValueSize()));
+        }
+        return Math.toIntExact(size);
+    }
+
+    private static long sizeOf(io.jangada.kv.KeyValue pair, int valueSize) {
+        boolean lacksValue = valueSize > 0 && pair.value().isEmpty();
+        return ResponseMapper.keyValue(pair).getSerializedSize()
+                + (lacksValue
+                        ? MessageLayout.fieldBytes(KeyValue.VALUE_FIELD_NUMBER, valueSize)
+                        : 0);
+    }
+
+    private <T extends @Nullable Object> T read(Supplier<T> work) {
+        reading.lock();
+        try {
+            return work.get();
+        } finally {
+            reading.unlock();
+            if (closed) {
+                close();
+            }
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Releases the pin, after the read that is in progress. Later reads throw. Idempotent. */
+    @Override
+    public void close() {
+        closed = true;
+        if (reading.tryLock()) {
+            try {
+                events.close();
+            } finally {
+                reading.unlock();
+            }
+        }
+    }
+}

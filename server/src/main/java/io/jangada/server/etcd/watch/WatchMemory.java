@@ -1,0 +1,74 @@
+package io.jangada.server.etcd.watch;
+
+import io.grpc.Status;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.memory.MemoryBudget;
+
+/**
+ * The shares of the memory budget for watch, lock and election calls.
+ *
+ * @param calls the heap of open calls and their watchers
+ * @param queued the heap of encoded responses that wait for their clients
+ * @param transfers the heap for sending large responses and JSON
+ * @param sendBuffers the direct memory of gRPC batches that wait for their sockets
+ * @param transferBytesMax the most that sending one response may take of the heap
+ * @param advice tells the operator how to get more memory
+ */
+public record WatchMemory(
+        WatchMemoryLimit calls,
+        WatchMemoryLimit queued,
+        WatchMemoryLimit transfers,
+        WatchMemoryLimit sendBuffers,
+        long transferBytesMax,
+        String advice) {
+
+    /** The heap of one open call, most of it in Armeria and Netty. */
+    static final int CALL_BYTES = 8 << 10;
+
+    /** The heap of one watcher without its keys, if no other has the same range. */
+    static final int WATCHER_BYTES = 640;
+
+    static WatchMemory of(MemoryBudget budget) {
+        return of(budget.heapBytes(), budget.directBytes(), budget.advice());
+    }
+
+    static WatchMemory of(long heapBytes, long directBytes, String advice) {
+        return new WatchMemory(
+                new WatchMemoryLimit(heapBytes / 5),
+                new WatchMemoryLimit(heapBytes / 12),
+                new WatchMemoryLimit(heapBytes / 16),
+                new WatchMemoryLimit(directBytes / 8),
+                heapBytes / 4,
+                advice);
+    }
+
+    /** Reserves the memory of a call, and {@code extraBytes}, until the call has ended. */
+    public boolean tryReserveCall(CallContext call, long extraBytes) {
+        long bytes = CALL_BYTES + extraBytes;
+        boolean reserved = calls.tryReserve(bytes);
+        if (reserved) {
+            call.whenEnded(() -> calls.release(bytes));
+        }
+        return reserved;
+    }
+
+    /** Reserves a part of {@link #transfers}. Any size fits while at most half is in use. */
+    boolean tryReserveTransfer(long bytes) {
+        long bytesMax = transfers.bytesMax();
+        return transfers.tryReserve(bytes, Math.max(bytesMax, bytesMax / 2 + bytes));
+    }
+
+    long reservedBytes() {
+        return calls.reservedBytes()
+                + queued.reservedBytes()
+                + transfers.reservedBytes()
+                + sendBuffers.reservedBytes();
+    }
+
+    /** The error of a call or a watcher for which {@link #calls} has no room. */
+    public Status tooManyCalls() {
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "etcdserver: watch, lock and election calls take all of their %d bytes of this member's memory; use another member, or %s"
+                        .formatted(calls.bytesMax(), advice));
+    }
+}
