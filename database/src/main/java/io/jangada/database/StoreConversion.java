@@ -37,6 +37,11 @@ final class StoreConversion implements AutoCloseable {
     /** What it costs to check the order of one event. */
     private static final int EVENT_BYTES = 16;
 
+    /** What it costs to index one change after the copy, and how many are indexed together. */
+    private static final int INDEXED_CHANGE_BYTES = 64;
+
+    private static final int CHANGES_INDEXED_AT_ONCE = 16;
+
     private record Queued(DecodedCommand command, int encodedBytes) {}
 
     private final StorageEngine engine;
@@ -45,6 +50,7 @@ final class StoreConversion implements AutoCloseable {
     private final Assembly assembly;
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
     private boolean eventOrdersCopied;
+    private boolean versionsCopied;
     private long queuedBytes;
 
     /** The work that queued commands have not yet paid for. */
@@ -122,11 +128,14 @@ final class StoreConversion implements AutoCloseable {
             assembly.add(leases.next());
             return ITEM_BYTES;
         }
-        KeyValue version = source.next();
+        KeyValue version = versionsCopied ? null : source.next();
         if (version == null) {
-            target = assembly.end();
+            versionsCopied = true;
             source.close();
-            return 0;
+            if (!assembly.prepareEnd(CHANGES_INDEXED_AT_ONCE)) {
+                target = assembly.end();
+            }
+            return (long) CHANGES_INDEXED_AT_ONCE * INDEXED_CHANGE_BYTES;
         }
         assembly.add(version);
         return (long) ITEM_BYTES + version.key().size() + version.value().size();

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.Event;
+import io.jangada.kv.Key;
 import io.jangada.kv.Pin;
+import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
+import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
+import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
@@ -177,6 +181,26 @@ final class StoreConversionTest {
 
         assertThat(database.isDurable()).isTrue();
         assertHasStateOfItsPosition();
+    }
+
+    @Test
+    void noStepWritesMoreThanASmallPartOfTheStore() {
+        int revisions = 5000;
+        for (int i = 0; i < revisions; i++) {
+            Put put = Put.of(Key.of("key" + i), Value.EMPTY);
+            database.applyWithoutResult(i + 1, Commands.encode(put, Long.MAX_VALUE));
+        }
+        database.clusterVersionRaised(2);
+        StorageEngine engine = directory.engines.getFirst();
+
+        long largestStep = 0;
+        while (!database.isDurable()) {
+            long before = engine.diskBytes();
+            maintain(1);
+            largestStep = Math.max(largestStep, engine.diskBytes() - before);
+        }
+
+        assertThat(largestStep).isLessThan(engine.diskBytes() / 30);
     }
 
     @Test

@@ -32,6 +32,11 @@ public final class Assembly {
          */
         SizeAccounting.Totals index(LongConsumer revisions);
 
+        /** Does a part of {@link #index} ahead of it, and returns whether more remains. */
+        default boolean indexSome(LongConsumer revisions, long changesMax) {
+            return false;
+        }
+
         Store open(StoreState state, List<Lease> leases);
     }
 
@@ -86,6 +91,7 @@ public final class Assembly {
         this.compactRevision = compactRevision;
         this.full = full;
         this.target = target;
+        this.nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
     }
 
     /** Sets the id of the current {@link LeaseKeeper}; 0 before the first. */
@@ -195,10 +201,19 @@ public final class Assembly {
         return version.version() == 1 && version.createRevision() == version.modRevision();
     }
 
+    /**
+     * Ends the input, and does a part of the work of {@link #end}, which on an engine reads every
+     * uncompacted change. A caller that must not pause repeats this until it returns false.
+     *
+     * @param changesMax about how many changes to read; a revision is never split
+     */
+    public boolean prepareEnd(int changesMax) {
+        return target.indexSome(this::checkRevision, changesMax);
+    }
+
     /** Ends the input and returns the store. This object must not be used afterwards. */
     public Store end() {
         checkLease(last);
-        nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
         SizeAccounting.Totals totals = target.index(this::checkRevision);
         check(nextRevision == revision + 1, "a revision has no version");
         return target.open(

@@ -32,6 +32,11 @@ final class EngineAssembly implements Assembly.Target {
     private @Nullable StoredVersion last;
     private long nextId = 1;
 
+    // The progress of the last pass: first through the event orders, then through the changes.
+    private @Nullable RecordCursor orders;
+    private @Nullable RecordCursor changes;
+    private long nextSummary;
+
     EngineAssembly(StorageEngine engine, long cacheBytes, long revision, long compactRevision) {
         if (!EngineStorage.isEmpty(engine)) {
             throw new IllegalArgumentException("the engine holds a store already");
@@ -40,6 +45,7 @@ final class EngineAssembly implements Assembly.Target {
         this.memory = new EngineMemory(cacheBytes);
         this.revision = revision;
         this.firstLoggedRevision = Math.max(Store.FIRST_WRITE_REVISION, compactRevision);
+        this.nextSummary = firstLoggedRevision;
         this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         this.buffered = buffer.over(engine);
         this.versionRecords = new VersionRecords(buffer);
@@ -71,25 +77,38 @@ final class EngineAssembly implements Assembly.Target {
 
     @Override
     public SizeAccounting.Totals index(LongConsumer revisions) {
-        RecordCursor orders =
-                cursor(Table.METADATA, Records.EVENT_ORDERS_START, Records.EVENT_ORDERS_END);
-        for (RecordCursor.Entry order = orders.poll(); order != null; order = orders.poll()) {
-            rearrange(decodeOrder(order.value()));
-            buffer.delete(Table.METADATA, order.key());
+        boolean unused = indexSome(revisions, Long.MAX_VALUE);
+        return sizes.totals();
+    }
+
+    @Override
+    public boolean indexSome(LongConsumer revisions, long changesMax) {
+        long done = 0;
+        if (orders == null) {
+            orders = cursor(Table.METADATA, Records.EVENT_ORDERS_START, Records.EVENT_ORDERS_END);
         }
-        RecordCursor changes =
-                cursor(Table.CHANGES, Position.startOf(firstLoggedRevision).key(), null);
+        while (changes == null && done < changesMax) {
+            RecordCursor.Entry record = orders.poll();
+            if (record == null) {
+                changes = cursor(Table.CHANGES, Position.startOf(firstLoggedRevision).key(), null);
+            } else {
+                EventOrder order = decodeOrder(record.value());
+                rearrange(order);
+                buffer.delete(Table.METADATA, record.key());
+                done += order.ranks().size();
+            }
+        }
         // The compact revision may have no change; any other gap is rejected by the caller.
-        for (long current = firstLoggedRevision; current <= revision; current++) {
+        while (changes != null && nextSummary <= revision && done < changesMax) {
             RecordCursor.Entry first = changes.peek();
             if (first != null) {
                 revisions.accept(records.position(first.key()).revision());
-            } else if (current != firstLoggedRevision) {
-                break;
+            } else if (nextSummary != firstLoggedRevision) {
+                return false;
             }
-            summarize(current, changes);
+            done += summarize(nextSummary++, changes);
         }
-        return sizes.totals();
+        return changes == null || nextSummary <= revision;
     }
 
     private EventOrder decodeOrder(byte[] record) {
@@ -137,7 +156,7 @@ final class EngineAssembly implements Assembly.Target {
     }
 
     /** Counts the changes of one revision, which are next in {@code changes}. */
-    private void summarize(long current, RecordCursor changes) {
+    private long summarize(long current, RecordCursor changes) {
         long count = 0;
         boolean reordered = false;
         for (RecordCursor.Entry record = changes.peek(); record != null; record = changes.peek()) {
@@ -158,6 +177,7 @@ final class EngineAssembly implements Assembly.Target {
                 Position.startOf(current).key(),
                 Records.encode(new Records.Summary(count, sizes.endRevision(), reordered)));
         buffer.writeIfFull();
+        return count;
     }
 
     @Override
