@@ -36,8 +36,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The training run for the JVM's ahead-of-time (AOT) cache. It runs three members with clients and
- * a fourth member that joins, all in one process, so that the JVM records the classes and hot
- * methods of a server. The build runs it once, as {@code Training DIRECTORY SECONDS}.
+ * a fourth member that joins and restarts, all in one process, so that the JVM records the classes
+ * and hot methods of a server. The build runs it once, as {@code Training DIRECTORY SECONDS}.
  */
 public final class Training {
     private static final int MEMBERS = 3;
@@ -106,6 +106,7 @@ public final class Training {
             client.join();
         }
         addLearner();
+        restartLast();
         members.forEach(MemberServer::close);
     }
 
@@ -184,6 +185,13 @@ public final class Training {
                         RequestOp.newBuilder()
                                 .setRequestRange(RangeRequest.newBuilder().setKey(key)))
                 .build();
+    }
+
+    /** A start that opens an engine loads other classes than one that creates it. */
+    private void restartLast() throws StartupException {
+        members.removeLast().close();
+        members.add(start(MEMBERS, "existing"));
+        boolean _ = members.getLast().awaitReady();
     }
 
     /** Adds a learner, which has to download a snapshot. */

@@ -6,9 +6,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.util.List;
+
 /**
  * Member processes take snapshots, truncate their logs, send a snapshot to a member that was down,
- * and restart from their snapshots.
+ * restart from their snapshots, and send one to a new member.
  */
 @Tag("long")
 final class SnapshotIT {
@@ -20,7 +22,8 @@ final class SnapshotIT {
                     "--heartbeat-interval=30",
                     "--election-timeout=150",
                     "--snapshot-count=" + ENTRIES,
-                    "--snapshot-catchup-entries=0");
+                    "--snapshot-catchup-entries=0",
+                    "--strict-reconfig-check=false");
 
     @Test
     void logTruncationAndSnapshotTransferLoseNothing() {
@@ -53,6 +56,20 @@ final class SnapshotIT {
                 assertThat(metric(member, "jangada_snapshots_restored_total")).isZero();
             }
             WriteAudit.check(CLUSTER, load, 0, 1, 2);
+
+            joinWithTheLeadersFiles(load);
+        }
+    }
+
+    private static void joinWithTheLeadersFiles(WriteLoad load) {
+        try (JoiningMember joiner = new JoiningMember("new", CLUSTER.directory())) {
+            var _ = joiner.add(CLUSTER.client(), false);
+            joiner.start(CLUSTER.initialCluster());
+            joiner.awaitServing();
+
+            assertThat(MetricsScraper.read(joiner.endpoint(), "jangada_store_on_disk")).isOne();
+            assertThat(joiner.log()).doesNotContain("moving the store");
+            WriteAudit.check(load, List.of(CLUSTER.client(0), joiner.client()));
         }
     }
 

@@ -21,6 +21,8 @@ import java.lang.System.Logger.Level;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The subdirectory {@code store} of a data directory, and the database in it. It opens the engine
@@ -34,6 +36,10 @@ public final class StoreDirectory implements AutoCloseable {
 
     private static final String CORRUPT = "the store is corrupt: ";
 
+    /** Longer than the node waits for the last flush. */
+    private static final long CLOSE_TIMEOUT_SECONDS = 15;
+
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final ServerConfig config;
     private final Path path;
     private final RocksDbDirectory engines;
@@ -235,19 +241,26 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * Lets the apply thread end if it waits for disk space, by closing the engine under it. Call
-     * this before closing the node.
+     * Makes sure that the apply thread ends even if it waits for disk space, by closing the engines
+     * under it: now if that is known, and else after a time. Call this before closing the node.
      */
-    public void closeIfDiskFull() {
+    public void prepareClose() {
         StorageEngine engine = database.store().engine();
         if (engine != null && engine.isDiskFull()) {
             database.close();
         }
+        CompletableFuture<?> _ =
+                closed.orTimeout(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .exceptionallyAsync(_ -> {
+                            database.close();
+                            return null;
+                        });
     }
 
     /** Closes the engine. The node has flushed it, if it stopped cleanly. */
     @Override
     public void close() {
+        closed.complete(null);
         database.close();
     }
 }

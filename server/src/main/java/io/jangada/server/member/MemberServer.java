@@ -504,7 +504,7 @@ public final class MemberServer implements AutoCloseable {
         versionLog.close();
         try (node) {
             frontend.close();
-            store.closeIfDiskFull();
+            store.prepareClose();
         } finally {
             store.close();
             LOG.log(Level.INFO, "stopped");

@@ -276,7 +276,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 responder);
     }
 
-    /** Does nothing: the store is in memory, and compaction already frees its space. */
+    /** Does nothing: the store gives its space back by itself after a compaction. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> out) {
         out.onNext(DefragmentResponse.getDefaultInstance());

@@ -10,6 +10,7 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ImageOutcome;
@@ -281,7 +282,10 @@ public final class Replica {
      * disk. A full disk rejects all other writes too.
      */
     public boolean isFull() {
-        return isOverQuota(store(), settings.quotaBytes) || node.isDiskFull();
+        StorageEngine engine = store().engine();
+        return isOverQuota(store(), settings.quotaBytes)
+                || node.isDiskFull()
+                || (engine != null && engine.isDiskFull());
     }
 
     static boolean isOverQuota(Store store, long quotaBytes) {
