@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
+import io.jangada.client.MemberStatus;
 import io.jangada.client.Members;
 
 import java.io.File;
@@ -12,8 +13,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,13 +32,16 @@ final class JoinCrashScenario implements AutoCloseable {
     private static final int ENTRIES = 5_000;
     private static final int WRITERS = 2;
 
-    /** Keeps the load low, so that all joining members get the same snapshot. */
+    /** What the load can write in 50 s. */
+    private static final int WRITES_PER_JOIN_MAX = 1000;
+
+    /** Keeps the load low, so that the index of a joining member's snapshot is predictable. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** Enough values for a snapshot of several 1 MiB chunks. */
     private static final int FILLERS = 40;
 
-    private static final String FILLER = "x".repeat(100_000);
+    private static final int FILLER_BYTES = 75_000;
 
     /** The exit status after SIGKILL. */
     private static final int KILLED = 137;
@@ -63,8 +70,10 @@ final class JoinCrashScenario implements AutoCloseable {
     }
 
     static void fill(EndToEndCluster cluster) {
+        byte[] incompressible = new byte[FILLER_BYTES];
         for (int i = 0; i < FILLERS; i++) {
-            cluster.client().put("filler/" + i, FILLER);
+            new Random(i).nextBytes(incompressible);
+            cluster.client().put("filler/" + i, Base64.getEncoder().encodeToString(incompressible));
         }
     }
 
@@ -127,7 +136,7 @@ final class JoinCrashScenario implements AutoCloseable {
                 Path trace = cluster.directory().resolve("trace of " + joiner.name());
                 joiner.start(
                         cluster.initialCluster(),
-                        step.injectingPrefix(fault, joiner.data(), snapshotId(), trace));
+                        step.injectingPrefix(fault, joiner.data(), snapshotIds(), trace));
                 Await.until(
                         "the joining member exits or becomes a voter",
                         () -> !joiner.program().isAlive() || tryMakeLeader(joiner, id));
@@ -214,22 +223,15 @@ final class JoinCrashScenario implements AutoCloseable {
         }
     }
 
-    /** Returns the index and term of the leader's snapshot, as they appear in its file names. */
-    private String snapshotId() {
-        return snapshotId(cluster.data(cluster.awaitLeader()));
-    }
-
-    static String snapshotId(Path data) {
-        String manifest = "manifest-";
-        try (Stream<Path> files = Files.list(data.resolve("member"))) {
-            return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.matches(manifest + "[0-9a-f]{16}-[0-9a-f]{16}"))
-                    .map(name -> name.substring(manifest.length()))
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+    /**
+     * The indexes and terms that the next snapshot may have, as they appear in its file names. The
+     * leader takes it on demand, at whichever index the load has reached.
+     */
+    private List<String> snapshotIds() {
+        MemberStatus leader = cluster.status(cluster.awaitLeader()).orElseThrow();
+        return LongStream.range(leader.raftAppliedIndex(), leader.raftIndex() + WRITES_PER_JOIN_MAX)
+                .mapToObj(index -> "%016x-%016x".formatted(index, leader.raftTerm()))
+                .toList();
     }
 
     /** Checks that the three original members have lost nothing. */

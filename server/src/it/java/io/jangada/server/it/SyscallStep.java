@@ -73,10 +73,10 @@ record SyscallStep(String call, String file, int nth) {
     /**
      * Returns the command prefix that injects {@code fault} at this step.
      *
-     * @param snapshotId the index and term of the snapshot that the member will receive
+     * @param snapshotIds the indexes and terms that the member's snapshot may have
      * @param trace the file for strace's output
      */
-    String[] injectingPrefix(InjectedFault fault, Path data, String snapshotId, Path trace) {
+    String[] injectingPrefix(InjectedFault fault, Path data, List<String> snapshotIds, Path trace) {
         List<String> command = new ArrayList<>(List.of("strace", "-f", "-ttt"));
         if (fault != InjectedFault.KILLED) {
             // The filter avoids stopping at every call, but strace cannot inject signals with it.
@@ -84,11 +84,10 @@ record SyscallStep(String call, String file, int nth) {
         }
         command.addAll(List.of("-o", trace.toString(), "-e", "trace=" + call));
         if (!file.equals(PEERS)) {
-            Path path =
-                    file.isEmpty()
-                            ? data
-                            : data.resolve(file.replace("-" + SNAPSHOT_ID, "-" + snapshotId));
-            command.addAll(List.of("-P", path.toString()));
+            snapshotIds.stream()
+                    .map(id -> data.resolve(file.replace("-" + SNAPSHOT_ID, "-" + id)))
+                    .distinct()
+                    .forEach(path -> command.addAll(List.of("-P", path.toString())));
         }
         command.addAll(List.of("-e", "inject=" + call + ":" + fault.injected + ":when=" + nth));
         return command.toArray(String[]::new);
@@ -102,8 +101,11 @@ record SyscallStep(String call, String file, int nth) {
             Matcher parts = LINE.matcher(line);
             if (parts.lookingAt()) {
                 String file = file(parts.group(2), parts.group(3), data.toString());
-                // The flight recorder is not part of the member's state.
-                if (!file.equals("?") && !file.endsWith("blackbox")) {
+                // The flight recorder is not part of the member's state, and the files within an
+                // engine have other numbers in each join.
+                if (!file.equals("?")
+                        && !file.endsWith("blackbox")
+                        && !file.matches("store/[^/]+/.+")) {
                     SyscallStep kind = new SyscallStep(parts.group(2), file, 0);
                     int count = countsPerThread.merge(parts.group(1) + kind, 1, Integer::sum);
                     counts.merge(kind, count, Math::max);
