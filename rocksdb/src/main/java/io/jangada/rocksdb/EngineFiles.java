@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -87,7 +89,7 @@ final class EngineFiles {
     /** Creates the empty directory of an inactive engine. */
     Path createEngine() throws IOException {
         if (Files.notExists(root)) {
-            Files.createDirectories(root);
+            Files.createDirectories(root, ownerOnly());
         }
         Path parent = root.toAbsolutePath().getParent();
         if (parent != null) {
@@ -95,7 +97,21 @@ final class EngineFiles {
         }
         Path engine = next("engine-");
         deactivate(engine);
-        return Files.createDirectory(engine);
+        return Files.createDirectory(engine, ownerOnly());
+    }
+
+    /** RocksDB's files are readable by everyone, so their directories must keep others out. */
+    private FileAttribute<?>[] ownerOnly() throws IOException {
+        Path existing = root.toAbsolutePath();
+        while (Files.notExists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.getFileStore(existing).supportsFileAttributeView("posix")) {
+            return new FileAttribute<?>[0];
+        }
+        return new FileAttribute<?>[] {
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+        };
     }
 
     /** Returns an unused path for a checkpoint. */

@@ -161,7 +161,7 @@ final class DataDirectoryTest {
     void filesAreAccessibleOnlyToTheirOwner() throws Exception {
         Path data = folder.resolve("data");
         try (TestMember member = TestMember.start(data)) {
-            assertThat(member.http("GET", "/health").statusCode()).isEqualTo(200);
+            MetricsScrape.await(member, "jangada_store_durable_index", index -> index > 0);
         }
         Map<String, String> permissions = new TreeMap<>();
         try (Stream<Path> all = Files.walk(data)) {
@@ -172,7 +172,9 @@ final class DataDirectoryTest {
                         type + PosixFilePermissions.toString(Files.getPosixFilePermissions(each)));
             }
         }
-        assertThat(permissions).containsKeys("", "cluster", "member", "member/identity");
+        assertThat(permissions).containsKeys("", "cluster", "member/identity", "store/engine-1");
+        // RocksDB sets the mode of its own files; their directory keeps others out.
+        permissions.keySet().removeIf(name -> name.startsWith("store/engine-1/"));
         assertThat(permissions.values()).containsOnly("drwx------", "-rw-------");
     }
 

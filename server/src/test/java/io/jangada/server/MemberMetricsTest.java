@@ -292,7 +292,8 @@ final class MemberMetricsTest {
                 .isGreaterThan(metrics.value("process_open_fds"));
         assertThat(metrics.value("jangada_journal_size_in_bytes")).isPositive();
         assertThat(metrics.value("jangada_log_first_index")).isOne();
-        assertThat(metrics.value("jangada_snapshot_index")).isZero();
+        // The first checkpoint follows the rise of the cluster version.
+        MetricsScrape.await(member, "jangada_snapshot_index", index -> index > 0);
         assertThat(metrics.value("jangada_calls_limit")).isPositive();
         assertThat(metrics.value("jangada_calls_refused_total")).isZero();
         assertThat(metrics.value("jangada_snapshots_damaged_total")).isZero();

@@ -2,13 +2,15 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Inspection;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The build hides the output of the training run and ignores its failure, so only this test notices
@@ -18,8 +20,10 @@ final class TrainingTest {
     @Test
     void runsWorkloadAndAddsALearnerFromASnapshot(@TempDir Path folder) throws Exception {
         Training.run(folder, TimeUnit.SECONDS.toNanos(2));
-        try (Stream<Path> files = Files.walk(folder.resolve("m3"))) {
-            assertThat(files).anyMatch(file -> file.toString().contains("snapshot-"));
+        try (Disk learner = FileDisk.open(folder.resolve("m3/member"))) {
+            // Only a snapshot makes a log of less than one segment start after index 1.
+            assertThat(Inspection.of(learner, null, false).prevTerm()).isPositive();
         }
+        assertThat(folder.resolve("m3/store")).isDirectoryContaining("glob:**/engine-*");
     }
 }
