@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LeaseLimit(long leasesMax, String advice) {
     /** The heap of one lease on the leader: in the store, in the expirer and in their copies. */
-    static final int LEASE_BYTES = 256;
+    private static final int LEASE_BYTES = 320;
 
     private static final int HEAP_DIVISOR = 8;
 

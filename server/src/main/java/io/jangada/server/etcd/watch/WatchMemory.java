@@ -23,10 +23,10 @@ public record WatchMemory(
         String advice) {
 
     /** The heap of one open call, most of it in Armeria and Netty. */
-    static final int CALL_BYTES = 8 << 10;
+    static final int CALL_BYTES = 10 << 10;
 
     /** The heap of one watcher without its keys, if no other has the same range. */
-    static final int WATCHER_BYTES = 640;
+    static final int WATCHER_BYTES = 672;
 
     static WatchMemory of(MemoryBudget budget) {
         return of(budget.heapBytes(), budget.directBytes(), budget.advice());

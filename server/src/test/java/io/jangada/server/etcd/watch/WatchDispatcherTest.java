@@ -2,10 +2,15 @@ package io.jangada.server.etcd.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.Event;
+import io.jangada.kv.Span;
 import io.jangada.kv.Store;
+import io.jangada.kv.Watcher;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +45,42 @@ final class WatchDispatcherTest {
                 assertThat(read).as("the watch thread reads the new store").isNotNull();
             } while (read != store);
         }
+    }
+
+    /** The store of a member that has moved to disk can be larger than all its other memory. */
+    @Test
+    void keepsNoReferenceToAReplacedStoreWhileItIsWatched() throws Exception {
+        try (WatchDispatcher dispatcher = new WatchDispatcher(() -> store, () -> 0)) {
+            dispatcher.onBatchApplied();
+            dispatcher.watches().add(new Watcher(Span.ALL, 2, new IgnoringListener()));
+            awaitWatched(dispatcher);
+            WeakReference<Store> old = new WeakReference<>(store);
+            store = new Store();
+            dispatcher.onBatchApplied();
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+            while (!old.refersTo(null)) {
+                assertThat(System.nanoTime()).as("the old store is collected").isLessThan(end);
+                System.gc();
+            }
+        }
+    }
+
+    private static void awaitWatched(WatchDispatcher dispatcher) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!dispatcher.watches().isWatched()) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            dispatcher.wake();
+        }
+    }
+
+    private static final class IgnoringListener implements Watcher.Listener {
+        @Override
+        public boolean events(List<Event> events, long revision) {
+            return true;
+        }
+
+        @Override
+        public void compacted(long compactRevision) {}
     }
 
     @Test
