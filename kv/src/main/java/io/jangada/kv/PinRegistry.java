@@ -50,6 +50,10 @@ final class PinRegistry {
     }
 
     private void runIfUnused() {
+        // The atomic update of a pin count orders this read, so most releases need no fence.
+        if (unusedActions.isEmpty()) {
+            return;
+        }
         VarHandle.fullFence();
         while (!unusedActions.isEmpty() && pinCounts.isEmpty()) {
             Runnable action = unusedActions.poll();
