@@ -40,6 +40,9 @@ final class JavaSourceRules {
 
     private static final Set<String> WITHOUT_LOCKS = Set.of("raft", "kv");
 
+    /** An engine may block, so the one in memory may have a lock. */
+    private static final String STORAGE_PORT = "kv/src/main/java/io/jangada/kv/engine/";
+
     private JavaSourceRules() {}
 
     static List<RuleViolation> violations(String path, String text) {
@@ -115,7 +118,7 @@ final class JavaSourceRules {
 
         @Override
         public @Nullable Void visitSynchronized(SynchronizedTree block, @Nullable Void nothing) {
-            if (WITHOUT_LOCKS.contains(module) && !test) {
+            if (WITHOUT_LOCKS.contains(module) && !test && !path.startsWith(STORAGE_PORT)) {
                 report(block, "synchronized is not allowed in this module");
             }
             return super.visitSynchronized(block, null);

@@ -106,6 +106,7 @@ final class SourceRulesTest {
     void reportsLockInPureModule() {
         String source = "class A { int a() { synchronized (this) { return 1; } } }";
         assertThat(java("kv/src/main/A.java", source)).hasSize(1);
+        assertThat(java("kv/src/main/java/io/jangada/kv/engine/A.java", source)).isEmpty();
         assertThat(java("server/src/main/A.java", source)).isEmpty();
     }
 

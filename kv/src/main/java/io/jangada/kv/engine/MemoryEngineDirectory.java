@@ -2,7 +2,6 @@ package io.jangada.kv.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,18 +106,21 @@ public final class MemoryEngineDirectory implements EngineDirectory {
 
     @Override
     public CheckpointImport startImport() {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        List<byte[]> chunks = new ArrayList<>();
         return new CheckpointImport() {
             @Override
             public void write(ByteBuffer chunk) {
                 byte[] bytes = new byte[chunk.remaining()];
                 chunk.get(bytes);
-                all.writeBytes(bytes);
+                chunks.add(bytes);
             }
 
             @Override
             public StorageEngine finish() {
-                return add(MemoryTables.decode(ByteBuffer.wrap(all.toByteArray())));
+                ByteBuffer all =
+                        ByteBuffer.allocate(chunks.stream().mapToInt(chunk -> chunk.length).sum());
+                chunks.forEach(all::put);
+                return add(MemoryTables.decode(all.flip()));
             }
 
             @Override
