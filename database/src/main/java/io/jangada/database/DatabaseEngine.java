@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -258,8 +259,8 @@ final class DatabaseEngine {
         }
     }
 
-    /** Closes the engine as soon as no reader uses its store. */
-    void retire() {
-        store.retire(engine::close);
+    /** Hands the engine over, on any thread, as soon as no reader uses its store. */
+    void retire(Consumer<StorageEngine> whenUnused) {
+        store.retire(() -> whenUnused.accept(engine));
     }
 }

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 
 /**
@@ -42,6 +44,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private final StoreConverter converter;
     private final PendingResults pendingResults = new PendingResults();
     private final SortedMap<String, Bytes> records = new TreeMap<>();
+
+    /** Closing an engine waits for the disk, which the thread of its last reader may not. */
+    private final Queue<StorageEngine> unusedEngines = new ConcurrentLinkedQueue<>();
 
     /** The engine of the current store; null while that is on the heap. Any thread may read it. */
     private volatile @Nullable DatabaseEngine current;
@@ -178,7 +183,14 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         current = next;
         unactivated = origin;
         if (previous != null) {
-            previous.retire();
+            previous.retire(unusedEngines::add);
+            closeUnusedEngines();
+        }
+    }
+
+    private void closeUnusedEngines() {
+        while (!unusedEngines.isEmpty()) {
+            unusedEngines.remove().close();
         }
     }
 
@@ -209,6 +221,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
      */
     @Override
     public boolean maintain() {
+        closeUnusedEngines();
         DatabaseEngine engine = current;
         if (engine == null) {
             return maintainOnHeap();

@@ -224,6 +224,8 @@ final class DurableDatabaseTest {
             assertThat(pin.range(Range.of(Span.ALL))).isEqualTo(before);
             assertThat(directory.openCount()).isEqualTo(2);
         }
+        assertThat(directory.openCount()).as("a reader closes no engine").isEqualTo(2);
+        database.maintain();
         assertThat(directory.openCount()).isEqualTo(1);
     }
 
