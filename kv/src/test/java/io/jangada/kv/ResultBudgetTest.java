@@ -152,6 +152,19 @@ final class ResultBudgetTest {
     }
 
     @Test
+    void sortedRangeStopsCollectingAtTheLimitOnKeys() {
+        Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
+        ResultBudget budget = new ResultBudget(ANY, 2, ANY);
+        Result _ = threeKeys().range(sorted, budget);
+        assertThat(budget.isExceeded()).isTrue();
+        assertThat(budget.keys()).as("pairs that were sorted and then counted").isZero();
+
+        ResultBudget enough = new ResultBudget(ANY, 2, ANY);
+        Result _ = threeKeys().range(sorted.limit(2), enough);
+        assertThat(enough.isExceeded()).isFalse();
+    }
+
+    @Test
     void budgetAppliesToReads() {
         ResultBudget ofRange = new ResultBudget(2 * PAIR, ANY, ANY);
         ResultBudget ofTxn = new ResultBudget(5 * PAIR, ANY, ANY);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -159,15 +160,37 @@ final class KvOnDiskTest {
     }
 
     @Test
-    void rangeStreamSendsAVeryLargeChunkInPieces() {
+    void rangeStreamSendsVeryLargeChunksInPieces() {
         ByteString value = text("w".repeat(1_400_000));
-        kv.put(put("huge").setValue(value).build());
-        RangeResponse chunk =
-                kv.rangeStream(RangeRequest.newBuilder().setKey(text("huge")).build())
-                        .next()
-                        .getRangeResponse();
-        assertThat(chunk.getCount()).isOne();
-        assertThat(chunk.getKvs(0).getValue().equals(value)).isTrue();
+        for (int i = 0; i < 3; i++) {
+            kv.put(put("huge/" + i).setValue(value).build());
+        }
+        List<RangeResponse> chunks = new ArrayList<>();
+        kv.rangeStream(LARGE.toBuilder().setKey(text("huge/")).setRangeEnd(text("huge0")).build())
+                .forEachRemaining(chunk -> chunks.add(chunk.getRangeResponse()));
+        assertThat(chunks.stream().map(chunk -> chunk.getKvs(0).getValue().equals(value)))
+                .containsExactly(true, true, true);
+        assertThat(chunks.getLast().getCount()).isEqualTo(3);
+    }
+
+    @Test
+    void streamsOverTls(@TempDir Path folder, @TempDir Path other) throws Exception {
+        TestCertificates certificates = new TestCertificates(folder).member("db");
+        try (TestMember secure =
+                        TestMember.start(
+                                other, certificates.clientTlsFlags("db").toArray(String[]::new));
+                Client client =
+                        certificates
+                                .clientBuilder(secure.address())
+                                .timeout(Duration.ofMinutes(1))
+                                .build()) {
+            client.put(text("a"), VALUE);
+            client.put(text("b"), VALUE);
+            assertThat(
+                            client.get(Operation.Get.of(Range.prefix(""))).kvs().stream()
+                                    .map(pair -> pair.value().equals(VALUE)))
+                    .containsExactly(true, true);
+        }
     }
 
     @Test

@@ -46,6 +46,7 @@ final class SlowReadersIT {
 
     private final AtomicInteger served = new AtomicInteger();
     private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger reset = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
 
     @Test
@@ -64,7 +65,9 @@ final class SlowReadersIT {
             for (int i = 0; i < CALLS; i++) {
                 calls.add(requestWithoutReading(channel));
             }
-            Await.until("most of them are refused", () -> refused.get() >= CALLS - SERVED_MAX);
+            Await.until(
+                    "most of them are refused or reset",
+                    () -> refused.get() + reset.get() >= CALLS - SERVED_MAX);
             assertThat(failed).hasValue(0);
 
             // Other clients are still served, also by this member.
@@ -72,8 +75,11 @@ final class SlowReadersIT {
             assertThat(CLUSTER.client(0).get("small")).isPresent();
 
             calls.forEach(call -> call.request(1));
-            Await.until("the rest is read", () -> served.get() + refused.get() == CALLS);
-            assertThat(served).hasValueGreaterThan(SERVED_MAX / 2);
+            Await.until(
+                    "the rest is read", () -> served.get() + refused.get() + reset.get() == CALLS);
+            assertThat(reset).hasPositiveValue();
+            assertThat(refused).hasValueGreaterThan(CALLS / 2);
+            HostileClientsIT.assertAliveWithoutOutOfMemory(CLUSTER);
             System.out.println(
                     CALLS + " calls for 1 MiB, " + refused + " refused, " + served + " served");
             served.set(0);
@@ -109,6 +115,8 @@ final class SlowReadersIT {
                             served.incrementAndGet();
                         } else if (message.startsWith("etcdserver: too many requests")) {
                             refused.incrementAndGet();
+                        } else if (status.getCode() == Status.Code.CANCELLED) {
+                            reset.incrementAndGet();
                         } else {
                             failed.incrementAndGet();
                         }

@@ -10,13 +10,10 @@ import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.etcd.rpc.ResponseMemory;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
@@ -119,13 +116,10 @@ final class RangeStream {
         Chunk chunk = readChunk();
         boolean onDisk = executor.replica().store().isOnDisk();
         Result pairs = new Result.RangeResult(revision, chunk.pairs, false, 0);
-        long loadedBytes = ResultBudget.bytesOf(pairs);
-        MessageLayout layout = loadedBytes > 2 * CHUNK_BYTES ? layout(chunk) : null;
+        MessageLayout layout = layout(chunk);
         long bytes =
-                layout == null
-                        ? ResponseMemory.costOfWhole(call, loadedBytes)
-                        : ResultMemory.heapBytes(pairs, onDisk)
-                                + StreamedMessage.workingBytes(layout, call.isJson());
+                ResultMemory.heapBytes(pairs, onDisk)
+                        + StreamedMessage.workingBytes(layout, call.isJson());
         if (reservation.tryResize(bytes)) {
             call.eventLoop().execute(() -> send(chunk, layout));
         } else if (waitedForMemory) {
@@ -202,29 +196,23 @@ final class RangeStream {
                         List.of(ResultLayout.range(chunk.rest, chunk.pairs)));
     }
 
-    /**
-     * @param layout null to send the chunk as one object
-     */
-    private void send(Chunk chunk, @Nullable MessageLayout layout) {
+    /** The call reports that it is ready long before the client has read a streamed message. */
+    private void send(Chunk chunk, MessageLayout layout) {
         if (ended) {
             return;
         }
-        if (layout == null) {
-            RangeResponse.Builder whole = chunk.rest.toBuilder();
-            chunk.pairs.forEach(pair -> whole.addKvs(ResponseMapper.keyValue(pair)));
-            reservation.watchWhole();
-            out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(whole).build());
-        } else {
-            StreamedMessage message =
-                    new StreamedMessage(
-                            layout,
-                            executor.readers().executor(),
-                            StoreReaders::statusOf,
-                            () -> {});
-            reservation.watchStreamed(message);
-            message.sendTo(out);
-        }
+        StreamedMessage message =
+                new StreamedMessage(
+                        layout,
+                        executor.readers().executor(),
+                        StoreReaders::statusOf,
+                        () -> call.eventLoop().execute(this::onChunkEncoded));
+        reservation.watchUnpinned(message);
+        message.sendTo(out);
         chunk.advance.run();
+    }
+
+    private void onChunkEncoded() {
         reading = false;
         waitedForMemory = false;
         readNextIfReady();

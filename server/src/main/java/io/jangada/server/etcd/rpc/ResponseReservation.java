@@ -145,7 +145,7 @@ public final class ResponseReservation {
     public synchronized void watchWhole() {
         // A timer would be a large part of the cost of a get.
         if (pool == memory.general || pool.isHalfFull()) {
-            watch(null);
+            watch(null, false);
         }
     }
 
@@ -154,13 +154,18 @@ public final class ResponseReservation {
      * reset after a long stall without any lack of memory.
      */
     public synchronized void watchStreamed(StreamedMessage message) {
-        watch(message);
+        watch(message, true);
     }
 
-    private void watch(@Nullable StreamedMessage message) {
+    /** Like {@link #watchWhole}, for a streamed response that holds no revision. */
+    public synchronized void watchUnpinned(StreamedMessage message) {
+        watch(message, false);
+    }
+
+    private void watch(@Nullable StreamedMessage message, boolean pinned) {
         stopWatching();
         if (!closed) {
-            stallCheck = new StallCheck(message);
+            stallCheck = new StallCheck(message, pinned);
         } else if (message != null) {
             message.close();
         }
@@ -198,11 +203,13 @@ public final class ResponseReservation {
     /** Runs on the call's event loop. */
     private final class StallCheck {
         private final @Nullable StreamedMessage message;
+        private final boolean pinned;
         private final Future<?> timer;
         private long sinceNanos = System.nanoTime();
         private boolean reset;
 
-        StallCheck(@Nullable StreamedMessage message) {
+        StallCheck(@Nullable StreamedMessage message, boolean pinned) {
+            this.pinned = pinned;
             this.message = message;
             long period = memory.timeouts.stallUnderPressure().toNanos() / CHECKS_PER_TIMEOUT;
             this.timer =
@@ -223,7 +230,7 @@ public final class ResponseReservation {
             long stalled =
                     message != null ? message.stalledNanos() : System.nanoTime() - sinceNanos;
             if ((stalled >= timeouts.stallUnderPressure().toNanos() && memory.isUnderPressure())
-                    || (message != null && stalled >= timeouts.stallMax().toNanos())) {
+                    || (pinned && stalled >= timeouts.stallMax().toNanos())) {
                 reset = true;
                 sinceNanos = System.nanoTime();
                 call.reset();
