@@ -2,6 +2,8 @@ package io.jangada.sim;
 
 import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.WorkloadKind;
+import io.jangada.sim.world.DurableCase;
 
 import java.util.List;
 
@@ -11,6 +13,7 @@ final class CoverageChecks {
     static final int SEEDS_TO_PUBLISH = 1_000;
 
     private static final int SEEDS_TO_CHECK_FAULT_EFFECTS = 100;
+    private static final int SEEDS_TO_REACH_DURABLE_CASES = 200;
     private static final int SEEDS_TO_REACH_ALL_PROBES = 10_000;
 
     /**
@@ -54,6 +57,25 @@ final class CoverageChecks {
         int all = DatabaseLoad.cases().size();
         print("database cases reached: %d of %d".formatted(all - unreached.size(), all));
         if (family == Family.MIX && statistics.runs() >= SEEDS_TO_PUBLISH && !unreached.isEmpty()) {
+            return Main.fail("no run reached " + String.join(", ", unreached));
+        }
+        return 0;
+    }
+
+    /** Like {@link #checkDatabaseCoverage}, for the workloads with durable state machines. */
+    static int checkDurableCoverage(
+            SeedStatistics statistics, Family family, WorkloadKind workload) {
+        List<String> all = workload.durableCases().stream().map(DurableCase::label).toList();
+        if (all.isEmpty()) {
+            return 0;
+        }
+        List<String> unreached = statistics.unreached(all);
+        print(
+                "durable cases reached: %d of %d"
+                        .formatted(all.size() - unreached.size(), all.size()));
+        if (family == Family.MIX
+                && statistics.runs() >= SEEDS_TO_REACH_DURABLE_CASES
+                && !unreached.isEmpty()) {
             return Main.fail("no run reached " + String.join(", ", unreached));
         }
         return 0;

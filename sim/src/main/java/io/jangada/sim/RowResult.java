@@ -19,6 +19,7 @@ import io.jangada.sim.nemesis.SnapshotInterruptionRow;
 import io.jangada.sim.seed.ClusterPowerCutRow;
 import io.jangada.sim.seed.DiskErrorRow;
 import io.jangada.sim.seed.DiskRollbackRow;
+import io.jangada.sim.seed.DurableMachineRow;
 import io.jangada.sim.seed.MembershipChurnRow;
 import io.jangada.sim.storage.CorruptionMatrixRow;
 import io.jangada.sim.storage.FileCorruptionRow;
@@ -89,7 +90,10 @@ record RowResult(
                             Map.entry(25, () -> new SnapshotInterruptionRow(1, 1)),
                             Map.entry(
                                     26,
-                                    () -> new RollingUpgradeRow(RollingUpgradeRow.RUNS_REQUIRED))));
+                                    () -> new RollingUpgradeRow(RollingUpgradeRow.RUNS_REQUIRED)),
+                            Map.entry(
+                                    31,
+                                    () -> new DurableMachineRow(DurableMachineRow.RUNS_REQUIRED))));
 
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();

@@ -107,9 +107,12 @@ final class SeedStatistics {
 
     /** The situations that the database workload counts and that no run reached. */
     List<String> unreachedDatabaseCases() {
-        return DatabaseLoad.cases().stream()
-                .filter(counter -> !seeds.containsKey(counter))
-                .toList();
+        return unreached(DatabaseLoad.cases());
+    }
+
+    /** Those of the coverage counters that no run reached. */
+    List<String> unreached(List<String> counters) {
+        return counters.stream().filter(counter -> !seeds.containsKey(counter)).toList();
     }
 
     int runs() {

@@ -109,9 +109,11 @@ final class SimCommand implements Callable<Integer> {
             description =
                     "Run only this workload: key-value, database, rolling-upgrade (key-value while"
                         + " the members are upgraded one by one), disk-rollback (key-value while"
-                        + " disks are wiped, rolled back and cloned), or sessions (clients retry"
-                        + " their writes in sessions). By default each seed of the mix runs the"
-                        + " first two, and the other families run key-value.")
+                        + " disks are wiped, rolled back and cloned), sessions (clients retry their"
+                        + " writes in sessions), durable (sessions on a state machine that keeps"
+                        + " its state on disk), durable-database or durable-sessions (database or"
+                        + " sessions with the store on a storage engine). By default each seed of"
+                        + " the mix runs the first two, and the other families run key-value.")
     @Nullable String workload;
 
     @Option(
@@ -317,6 +319,11 @@ final class SimCommand implements Callable<Integer> {
                 report(aggregator.statistics(), (double) aggregator.elapsedNanos() / SECOND_NANOS);
         if (exit == 0 && workloads(chosen).contains(WorkloadKind.DATABASE)) {
             exit = CoverageChecks.checkDatabaseCoverage(aggregator.statistics(), chosen);
+        }
+        if (exit == 0) {
+            exit =
+                    CoverageChecks.checkDurableCoverage(
+                            aggregator.statistics(), chosen, workloads(chosen).getFirst());
         }
         if (write && exit == 0) {
             Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 
@@ -49,6 +50,22 @@ final class WorkloadOptionTest {
     void rejectsUnknownWorkloadAndCombinationWithMutants() {
         assertThat(Main.run("sim", "--workload", "queue")).isOne();
         assertThat(Main.run("sim", "--workload", "database", "--mutant", "D1")).isOne();
+    }
+
+    @Test
+    void twoHundredSeedsOfMixMustReachEveryDurableCase() {
+        Coverage coverage = new Coverage();
+        World.Run run = new World.Run(1, null, 1, 1, 1, 1, 1, 1, coverage);
+        SeedStatistics sums = new SeedStatistics();
+        for (int seed = 0; seed < 200; seed++) {
+            sums.add(run, 1);
+        }
+        assertThat(CoverageChecks.checkDurableCoverage(sums, Family.MIX, WorkloadKind.DURABLE))
+                .isOne();
+        WorkloadKind.DURABLE.durableCases().forEach(each -> coverage.count(each.label()));
+        sums.add(run, 1);
+        assertThat(CoverageChecks.checkDurableCoverage(sums, Family.MIX, WorkloadKind.DURABLE))
+                .isZero();
     }
 
     @Test

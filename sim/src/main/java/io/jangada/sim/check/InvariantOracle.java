@@ -79,6 +79,11 @@ public final class InvariantOracle {
         return history.committed.last();
     }
 
+    /** Returns the term of a committed entry. */
+    public long committedTerm(long index) {
+        return history.committed.term(index);
+    }
+
     /**
      * Reports a violation of the invariant with this id. Only the first violation of a run is kept.
      */

@@ -1,6 +1,7 @@
 package io.jangada.sim.load;
 
 import io.jangada.database.Database;
+import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
@@ -10,6 +11,7 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.Image;
@@ -24,27 +26,56 @@ import io.jangada.sim.world.Cluster;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The product's database on one member, from one start to the next crash. Every result, and the
  * state after every batch of commands and every snapshot, is compared with the model.
  */
-final class CheckedReplica implements StateMachine<Result> {
-    private final Database database = new Database();
-    private final Guard guard = new Guard(database::auth);
+final class CheckedReplica implements EngineDatabase.Checker {
+    /** The method by which both kinds of database apply a command within a budget. */
+    private interface BudgetedApply {
+        Result apply(long index, Bytes command, ResultBudget budget);
+    }
+
+    private final StateMachine<Result> database;
+    private final BudgetedApply budgetedApply;
+    private final Supplier<Store> store;
+    private final Supplier<AuthStore> auth;
+    private final Guard guard;
     private final ReferenceLog log;
     private final ViolationReporter reporter;
     private long appliedIndex;
     private boolean loadingSnapshot;
     private @Nullable SimWatchThread dispatcher;
 
-    CheckedReplica(ReferenceLog log, ViolationReporter reporter) {
+    CheckedReplica(Database database, ReferenceLog log, ViolationReporter reporter) {
+        this(database, database::apply, database::store, database::auth, log, reporter);
+    }
+
+    CheckedReplica(DurableDatabase database, ReferenceLog log, ViolationReporter reporter) {
+        this(database, database::apply, database::store, database::auth, log, reporter);
+    }
+
+    private CheckedReplica(
+            StateMachine<Result> database,
+            BudgetedApply budgetedApply,
+            Supplier<Store> store,
+            Supplier<AuthStore> auth,
+            ReferenceLog log,
+            ViolationReporter reporter) {
+        this.database = database;
+        this.budgetedApply = budgetedApply;
+        this.store = store;
+        this.auth = auth;
+        this.guard = new Guard(auth);
         this.log = log;
         this.reporter = reporter;
     }
 
     static CheckedReplica of(StateMachine<Result> machine) {
-        return (CheckedReplica) machine;
+        return (CheckedReplica)
+                (machine instanceof EngineDatabase onDisk ? onDisk.checker() : machine);
     }
 
     long appliedIndex() {
@@ -52,7 +83,7 @@ final class CheckedReplica implements StateMachine<Result> {
     }
 
     Store store() {
-        return database.store();
+        return store.get();
     }
 
     /** The model at this member's applied index. */
@@ -63,7 +94,7 @@ final class CheckedReplica implements StateMachine<Result> {
     /** The member's watch thread, which starts with the first watch. */
     SimWatchThread dispatcher(Cluster<Result> cluster) {
         if (dispatcher == null) {
-            dispatcher = new SimWatchThread(database::store, cluster, reporter);
+            dispatcher = new SimWatchThread(store, cluster, reporter);
         }
         return dispatcher;
     }
@@ -72,7 +103,7 @@ final class CheckedReplica implements StateMachine<Result> {
     public Result apply(long index, Bytes logEntry) {
         ReferenceLog.Entry entry = log.apply(index, logEntry);
         ResultBudget budget = entry.limit().newBudget();
-        Result result = database.apply(index, ReferenceLog.command(logEntry), budget);
+        Result result = budgetedApply.apply(index, ReferenceLog.command(logEntry), budget);
         log.built(entry, result, budget);
         return result;
     }
@@ -110,11 +141,40 @@ final class CheckedReplica implements StateMachine<Result> {
         compareState();
         if (loadingSnapshot) {
             compareHistory();
+            reporter.count(DatabaseCase.HISTORY_CHECKED_AFTER_SNAPSHOT);
         }
         if (dispatcher != null) {
             dispatcher.storeChanged(loadingSnapshot);
         }
         loadingSnapshot = false;
+    }
+
+    @Override
+    public void onOpened(long index) {
+        appliedIndex = index;
+        compareState();
+        compareHistory();
+    }
+
+    @Override
+    public void onRestoreStarted() {
+        loadingSnapshot = true;
+    }
+
+    @Override
+    public void onStoreReplaced() {
+        compareState();
+        compareHistory();
+        if (dispatcher != null) {
+            dispatcher.storeChanged(false);
+        }
+    }
+
+    @Override
+    public void onCrashed() {
+        if (dispatcher != null) {
+            dispatcher.stop();
+        }
     }
 
     private void compareState() {
@@ -129,16 +189,15 @@ final class CheckedReplica implements StateMachine<Result> {
                     store().leasedKeys(lease.id()),
                     model.leased(lease.id()));
         }
-        compare("the auth state", database.auth().state(), model().auth().state());
+        compare("the auth state", auth.get().state(), model().auth().state());
     }
 
-    /** A snapshot must hold every revision that is not compacted. */
+    /** A snapshot or a stored state must hold every revision that is not compacted. */
     private void compareHistory() {
         StoreModel model = model().store();
         for (long at = Math.max(1, model.compactRevision()); at < model.revision(); at++) {
             compareKeys(at);
         }
-        reporter.count(DatabaseCase.HISTORY_CHECKED_AFTER_SNAPSHOT);
     }
 
     private void compareKeys(long revision) {
@@ -190,7 +249,7 @@ final class CheckedReplica implements StateMachine<Result> {
     }
 
     @Override
-    public Image snapshot() {
+    public @Nullable Image snapshot() {
         return database.snapshot();
     }
 
@@ -201,7 +260,7 @@ final class CheckedReplica implements StateMachine<Result> {
 
     @Override
     public Loader restorer() {
-        loadingSnapshot = true;
+        onRestoreStarted();
         return database.restorer();
     }
 }

@@ -1,9 +1,12 @@
 package io.jangada.sim.load;
 
+import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.Workload;
+import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,14 @@ public final class DatabaseLoad implements Workload<Result> {
 
     @Override
     public StateMachine<Result> machine() {
-        return new CheckedReplica(log, reporter);
+        return new CheckedReplica(new Database(), log, reporter);
+    }
+
+    /**
+     * Returns a host's storage for {@link World#withDurableMachines}: the database on an engine.
+     */
+    public MachineStorage<Result> onEngine(MachineStorage.Host host) {
+        return new EngineStorage(host, database -> new CheckedReplica(database, log, reporter));
     }
 
     /** Only the member that was asked builds a result, which is compared with the model. */

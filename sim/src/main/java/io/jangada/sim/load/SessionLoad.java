@@ -1,6 +1,7 @@
 package io.jangada.sim.load;
 
 import io.jangada.database.Database;
+import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -46,6 +47,12 @@ public final class SessionLoad implements Workload<Result> {
             WriteLedger ledger,
             SessionCommands commands) {}
 
+    /** Is told of each command that a state machine has applied. */
+    @FunctionalInterface
+    interface ApplyListener {
+        void onApplied(long index, Bytes command, Result result);
+    }
+
     private static final long COMPACTION_INTERVAL_NANOS = 1_000_000_000;
 
     private final KeyValueLoad.Size size;
@@ -59,10 +66,10 @@ public final class SessionLoad implements Workload<Result> {
     private long acknowledged;
     private long revision;
 
-    private SessionLoad(KeyValueLoad.Size size, Flood flood, int entryBytesMax) {
+    private SessionLoad(KeyValueLoad.Size size, Flood flood, Setup setup) {
         this.size = size;
         this.flood = flood;
-        this.entryBytesMax = entryBytesMax;
+        this.entryBytesMax = setup.limits().payloadBytesMax();
     }
 
     /**
@@ -73,9 +80,37 @@ public final class SessionLoad implements Workload<Result> {
      */
     public static World<Result> world(
             long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size, Flood flood) {
-        SessionLoad load = new SessionLoad(size, flood, setup.limits().payloadBytesMax());
-        World<Result> world = new World<>(seed, setup, faults, load);
-        load.lifetimes = world.checkSessions();
+        return new SessionLoad(size, flood, setup).world(seed, setup, faults);
+    }
+
+    /** Like {@link #world}, with a {@link ModelMachine} in place of the database. */
+    public static World<Result> durableModelWorld(
+            long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
+        SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
+        return load.world(seed, setup, faults)
+                .withDurableMachines(host -> new ModelMachineStorage(host, load.ledger::onApplied));
+    }
+
+    /** Like {@link #world}, with the database on a storage engine. */
+    public static World<Result> durableDatabaseWorld(
+            long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
+        SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
+        return load.world(seed, setup, faults)
+                .withDurableMachines(host -> new EngineStorage(host, load::checker));
+    }
+
+    private EngineDatabase.Checker checker(DurableDatabase database) {
+        return (index, command) -> {
+            Result result = database.apply(index, command);
+            ledger.onApplied(index, command, result);
+            revision = Math.max(revision, database.store().revision());
+            return result;
+        };
+    }
+
+    private World<Result> world(long seed, Setup setup, List<Trouble> faults) {
+        World<Result> world = new World<>(seed, setup, faults, this);
+        lifetimes = world.checkSessions();
         return world.withCommandBytesMax(SessionCommands.COMMAND_BYTES_MAX);
     }
 

@@ -23,6 +23,7 @@ final class SimWatchThread {
     private final Choice choice;
     private final List<CheckedWatch> open = new ArrayList<>();
     private boolean scheduled;
+    private boolean stopped;
 
     SimWatchThread(Supplier<Store> stores, Cluster<?> cluster, ViolationReporter reporter) {
         this.watches = new Watches(stores);
@@ -60,6 +61,11 @@ final class SimWatchThread {
         wake();
     }
 
+    /** Ends the thread with its process. */
+    void stop() {
+        stopped = true;
+    }
+
     private void wake() {
         if (!scheduled) {
             scheduled = true;
@@ -72,6 +78,9 @@ final class SimWatchThread {
     }
 
     private void doWork() {
+        if (stopped) {
+            return;
+        }
         scheduled = false;
         try {
             if (watches.doWork()) {

@@ -3,10 +3,13 @@ package io.jangada.sim.seed;
 import io.jangada.kv.Result;
 import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.load.SessionLoad;
+import io.jangada.sim.world.DurableCase;
 import io.jangada.sim.world.World;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +27,13 @@ public enum WorkloadKind {
     /** {@link #KEY_VALUE} while disks go back in time; see {@link World#withDiskRollbacks}. */
     DISK_ROLLBACK,
     /** {@link SessionLoad}, during a rolling upgrade if the seed is a multiple of 3. */
-    SESSIONS;
+    SESSIONS,
+    /** The clients of {@link #SESSIONS} on the model of a durable state machine. */
+    DURABLE,
+    /** {@link #DATABASE} on a storage engine, during a rolling upgrade if the seed is even. */
+    DURABLE_DATABASE,
+    /** {@link #SESSIONS} on a storage engine, during a rolling upgrade if the seed is even. */
+    DURABLE_SESSIONS;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
@@ -33,6 +42,9 @@ public enum WorkloadKind {
             case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
             case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
             case SESSIONS -> sessions(scene);
+            case DURABLE -> DurableWorlds.model(scene);
+            case DURABLE_DATABASE -> DurableWorlds.database(scene);
+            case DURABLE_SESSIONS -> DurableWorlds.sessions(scene);
             case DATABASE ->
                     new World<>(
                             scene.seed(),
@@ -55,6 +67,19 @@ public enum WorkloadKind {
                 : world.withLatestClusterVersion();
     }
 
+    /** The cases that enough seeds of this workload must reach; none unless it is durable. */
+    public Set<DurableCase> durableCases() {
+        return switch (this) {
+            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS -> Set.of();
+            case DURABLE ->
+                    EnumSet.range(
+                            DurableCase.STARTED_FROM_STORED_STATE, DurableCase.SAVED_RESULT_READ);
+            case DURABLE_DATABASE ->
+                    EnumSet.complementOf(EnumSet.of(DurableCase.SAVED_RESULT_READ));
+            case DURABLE_SESSIONS -> EnumSet.allOf(DurableCase.class);
+        };
+    }
+
     /** The name on a command line. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -71,7 +96,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback or sessions"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database or durable-sessions"
                                         .formatted(word)));
     }
 

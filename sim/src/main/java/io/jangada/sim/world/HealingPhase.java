@@ -57,6 +57,7 @@ final class HealingPhase<R> {
         }
         long enough = world.workload().acknowledged() + 3;
         if (await("writes are acknowledged", () -> world.workload().acknowledged() >= enough)
+                && awaitCatchUpUnderWrites(healthy)
                 && runToMinimumActivity()) {
             world.workload().stop();
             boolean converged =
@@ -71,6 +72,22 @@ final class HealingPhase<R> {
                 world.coverage().count("healed");
             }
         }
+    }
+
+    /**
+     * Waits until each member with a durable state machine follows the log again while the clients
+     * still write. A member that needs one snapshot after another never does.
+     */
+    private boolean awaitCatchUpUnderWrites(List<SimHost<R>> healthy) {
+        long committed = world.oracle().committed();
+        return await(
+                "every member applies new commands from the log",
+                () ->
+                        healthy.stream()
+                                .filter(this::mustParticipate)
+                                .map(world::durableHost)
+                                .allMatch(host ->
+                                        host == null || host.check().lastCommand() > committed));
     }
 
     /**
@@ -143,11 +160,20 @@ final class HealingPhase<R> {
         int majority = world.hosts().size() / 2 + 1;
         while (!world.setup().changes()
                 && !world.replacesDisks()
+                && starting.stream().noneMatch(this::isRebuilding)
                 && starting.size() > majority
                 && choice.happens(0.5)) {
             starting.remove(choice.below(starting.size()));
         }
         return starting;
+    }
+
+    /**
+     * A member that has lost its machine's state may not vote, so it needs a majority of others.
+     */
+    private boolean isRebuilding(SimHost<R> host) {
+        DurableHost<R> durable = world.durableHost(host);
+        return durable != null && durable.check().isRebuilding();
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * Wraps a workload's state machine and reports its commands, results and snapshots to the oracle.
  * It keeps a digest of everything applied, which it stores in the header of each snapshot.
  */
-final class MonitoredStateMachine<R> implements StateMachine<R> {
+sealed class MonitoredStateMachine<R> implements StateMachine<R> permits MonitoredDurableMachine {
     /** Is called on the apply thread, while the member's replicated state is that of the index. */
     interface Listener {
         void onApplied(long index, boolean restored);
@@ -26,12 +26,15 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
         void onSnapshot(long index);
     }
 
+    /** The digest before the first command. */
+    static final long INITIAL_STATE = 1;
+
     private final StateMachine<R> machine;
     private final Workload<R> workload;
     private final InvariantOracle oracle;
     private final ServerId id;
     private @Nullable Listener listener;
-    private long state = 1;
+    private long state = INITIAL_STATE;
     private long index;
     private int clusterVersion = ClusterVersion.INITIAL;
 
@@ -42,7 +45,12 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     private @Nullable StreamDigest restoredDigest;
 
     MonitoredStateMachine(Workload<R> workload, InvariantOracle oracle, ServerId id) {
-        this.machine = workload.machine();
+        this(workload.machine(), workload, oracle, id);
+    }
+
+    MonitoredStateMachine(
+            StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
+        this.machine = machine;
         this.workload = workload;
         this.oracle = oracle;
         this.id = id;
@@ -59,6 +67,24 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
     StateMachine<R> machine() {
         return machine;
     }
+
+    /** Returns the digest of everything applied. */
+    long state() {
+        return state;
+    }
+
+    int clusterVersion() {
+        return clusterVersion;
+    }
+
+    /** Continues from a state that did not come from {@link #restorer}. */
+    void resume(long index, long state) {
+        this.index = index;
+        this.state = state;
+    }
+
+    /** Called after each command that the machine has applied. */
+    void onCommand(long index) {}
 
     @Override
     public R apply(long index, Bytes command) {
@@ -97,6 +123,7 @@ final class MonitoredStateMachine<R> implements StateMachine<R> {
         state = (state * 31 + command.hashCode()) * 31 + resultDigest;
         state += clusterVersion - ClusterVersion.INITIAL;
         state = state ^ (state >>> 31) ^ index;
+        onCommand(index);
         oracle.applied(id, index, command, state == 0 ? 1 : state);
         checkUserInvariant("after entry " + index);
     }

@@ -11,16 +11,29 @@ import org.jspecify.annotations.Nullable;
  * Checks a member's queue depths and buffer sizes against their limits (I22). A single item that is
  * larger than its limit is accepted into an empty queue. One message or batch can exceed a limit
  * that is checked before it is added.
+ *
+ * @param readsReserve how many heartbeat rounds of a version raise may exceed the limit on reads
  */
-record QueueLimitCheck(Config config, Limits limits, int machines) {
+record QueueLimitCheck(Config config, Limits limits, int machines, int readsReserve) {
     /** The bytes of a log record beyond its payload: header, checksum and padding. */
     private static final long RECORD_OVERHEAD_BYTES = 80;
 
     /** How many boots of each member the deduplication table keeps. */
     private static final int BOOTS_MAX = 64;
 
+    private static final int READS_RESERVE = 256;
+
     /** How many entries are handed to the apply thread at once. */
     private static final int APPLY_BATCH_ENTRIES = 1024;
+
+    QueueLimitCheck(Config config, Limits limits, int machines) {
+        this(config, limits, machines, 0);
+    }
+
+    /** Returns a check that allows the member's reserve for heartbeat rounds. */
+    QueueLimitCheck withReadsReserve() {
+        return new QueueLimitCheck(config, limits, machines, READS_RESERVE);
+    }
 
     /** Returns a description of the first exceeded limit, or null. */
     @Nullable String exceeded(Fill depths) {
@@ -33,7 +46,7 @@ record QueueLimitCheck(Config config, Limits limits, int machines) {
                                         "bytes of proposals",
                                         depths.proposalBytes(),
                                         config.proposalBytesMax()),
-                        over("reads", depths.reads(), config.readsMax()));
+                        over("reads", depths.reads(), config.readsMax() + readsReserve));
         String frames =
                 first(
                         over("control frames", depths.controlFrames(), config.framesMax()),

@@ -2,6 +2,7 @@ package io.jangada.sim.world;
 
 import io.jangada.node.Chance;
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.Part;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** One simulated machine: its disk, its clock, and the member that runs on it while it is up. */
 final class SimHost<R> {
@@ -156,11 +158,12 @@ final class SimHost<R> {
             diskFaults.beginRecovery(interruptStartAfter);
             interruptStartAfter = -1;
             crashPoints.beginRecovery();
-            opening = recordBoot(open(disk));
+            opening = recordBoot(openOwnDisk());
         } catch (DiskFaultModel.SimulatedCrash lost) {
             diskFaults.endRecovery();
             world.coverage().count("start cut off");
             disk.killed();
+            crashMachineStorage(crashPoints.isPowerCut());
             if (crashPoints.isPowerCut()) {
                 disk.powerCut(diskFaults.choice(), mayFindGarbage());
             }
@@ -188,6 +191,7 @@ final class SimHost<R> {
 
     private void onStartRefused(String reason) {
         disk.killed();
+        crashMachineStorage(false);
         if (diskFaults.hasFaulted()) {
             world.coverage().count("start failed");
             diskFaults.clearFaulted();
@@ -207,11 +211,33 @@ final class SimHost<R> {
         }
     }
 
-    /** Recovers a disk, which may be a copy of this host's, with this member's identity. */
-    Opening open(Disk opened) {
+    private Opening openOwnDisk() {
+        DurableHost<R> durable = world.durableHost(this);
+        return open(disk, durable == null ? null : durable::openMachine);
+    }
+
+    /**
+     * Recovers a copy of this host's disk with this member's identity. A durable state machine
+     * counts as having only what it has reported as durable.
+     */
+    Opening open(Disk copy) {
+        DurableHost<R> durable = world.durableHost(this);
+        return open(copy, durable == null ? null : durable.check()::durablePosition);
+    }
+
+    private Opening open(Disk opened, @Nullable Supplier<Position> machine) {
         Identity identity = Identity.expected(7, id, memberRandom.bits(), "simulated");
         boolean alone = world.setup().voters() == 1 && number == 0;
-        return Recovery.open(opened, identity, alone, world.setup().limits());
+        return machine == null
+                ? Recovery.open(opened, identity, alone, world.setup().limits())
+                : Recovery.open(opened, identity, alone, world.setup().limits(), machine);
+    }
+
+    private void crashMachineStorage(boolean powerCut) {
+        DurableHost<R> durable = world.durableHost(this);
+        if (durable != null) {
+            durable.crash(powerCut);
+        }
     }
 
     private void run(Opening.Recovered recovered) {
@@ -229,6 +255,9 @@ final class SimHost<R> {
                         lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
         Config config = world.config(id);
         queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
+        if (world.durableHost(this) != null) {
+            queueLimits = queueLimits.withReadsReserve();
+        }
         agents.clear();
         Member<R> started =
                 new Member<>(
@@ -363,6 +392,7 @@ final class SimHost<R> {
         generation++;
         pausedUntil = 0;
         disk.killed();
+        crashMachineStorage(false);
         world.witness().crashed(id, world.eventQueue().now());
         world.crashed(this);
         List<Runnable> broken = List.copyOf(calls);
@@ -410,6 +440,7 @@ final class SimHost<R> {
 
     void powerCut() {
         crash();
+        crashMachineStorage(true);
         world.coverage().count("power cut units pending", disk.pending());
         disk.powerCut(diskFaults.choice(), mayFindGarbage());
     }

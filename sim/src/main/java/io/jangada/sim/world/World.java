@@ -111,6 +111,7 @@ public final class World<R> {
     private @Nullable VersionAdvertisements advertisements;
     private @Nullable DiskRollbacks rollbacks;
     private @Nullable SessionTableCheck sessions;
+    private @Nullable DurableMachines<R> durableMachines;
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
     private int commandBytesMax;
@@ -237,11 +238,23 @@ public final class World<R> {
     }
 
     /**
+     * Gives each host a storage whose durable state machine replaces {@link Workload#machine}, and
+     * returns this object. Internal to Jangada: not part of the simulator's API for embedders.
+     */
+    public World<R> withDurableMachines(Function<MachineStorage.Host, MachineStorage<R>> storage) {
+        durableMachines = new DurableMachines<>(this, seed, storage);
+        return this;
+    }
+
+    /**
      * Runs the simulation on the calling thread, to the end or to the first violation. Call it
      * once.
      */
     public Run run() {
         hosts.forEach(SimHost::start);
+        if (durableMachines != null) {
+            durableMachines.begin();
+        }
         if (rollbacks == null) {
             handshakes.round();
         } else {
@@ -328,6 +341,11 @@ public final class World<R> {
         return workload;
     }
 
+    /** Returns what the host's state machine keeps on disk, or null if it is not durable. */
+    @Nullable DurableHost<R> durableHost(SimHost<R> host) {
+        return durableMachines == null ? null : durableMachines.of(host);
+    }
+
     long leaders() {
         return leaders;
     }
@@ -405,6 +423,9 @@ public final class World<R> {
                     if (sessions != null) {
                         sessions.onStep(host, raft, input, payloads, outputs);
                     }
+                    if (durableMachines != null) {
+                        durableMachines.of(host).check().onStep(raft, input, outputs);
+                    }
                     stateCoverage.stepped(host.number, input, raft.status());
                     recoveryCheck.checkWorstPowerCut(host, outputs);
                     if (input instanceof Input.Compact(long upTo)) {
@@ -464,7 +485,10 @@ public final class World<R> {
     }
 
     MonitoredStateMachine<R> machine(SimHost<R> host) {
-        MonitoredStateMachine<R> machine = new MonitoredStateMachine<>(workload, oracle, host.id);
+        MonitoredStateMachine<R> machine =
+                durableMachines == null
+                        ? new MonitoredStateMachine<>(workload, oracle, host.id)
+                        : durableMachines.of(host).machine();
         startups.started(host, machine);
         return machine;
     }
@@ -477,6 +501,9 @@ public final class World<R> {
 
     void recovered(SimHost<R> host, Opening.Recovered recovered) {
         trace(host.id, "starts", recovered.hardState(), "log to", recovered.log().last());
+        if (durableMachines != null) {
+            durableMachines.of(host).check().onRecovered(recovered);
+        }
         HardState hardState = recovered.hardState();
         witness.started(
                 host.id, eventQueue.now(), hardState, recovered.log(), recovered.suspectFrom());

@@ -1,0 +1,151 @@
+package io.jangada.sim.load;
+
+import io.jangada.database.DurableDatabase;
+import io.jangada.kv.Result;
+import io.jangada.kv.Store;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
+import io.jangada.raft.Bytes;
+import io.jangada.sim.chance.Choice;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The product's {@link DurableDatabase} in one process. Commands pass through a workload's {@link
+ * Checker}, and everything that concerns the disk goes straight to the database.
+ */
+final class EngineDatabase implements DurableStateMachine<Result> {
+    /** The share of snapshots in the logical format, which a member on the heap would send. */
+    private static final double LOGICAL_SNAPSHOTS = 0.3;
+
+    /** Applies commands to the database, and checks what it then holds. */
+    interface Checker extends StateMachine<Result> {
+        default void onOpened(long index) {}
+
+        default void onRestoreStarted() {}
+
+        /** Called when the store was replaced between two batches of commands. */
+        default void onStoreReplaced() {}
+
+        /** Called when the process has ended, and its engine can no longer be read. */
+        default void onCrashed() {}
+    }
+
+    private final DurableDatabase database;
+    private final Checker checker;
+    private final Choice choice;
+
+    EngineDatabase(DurableDatabase database, Checker checker, Choice choice) {
+        this.database = database;
+        this.checker = checker;
+        this.choice = choice;
+    }
+
+    Checker checker() {
+        return checker;
+    }
+
+    @Override
+    public Position open() {
+        Position position = database.open();
+        checker.onOpened(position.index());
+        return position;
+    }
+
+    @Override
+    public Result apply(long index, Bytes command) {
+        return checker.apply(index, command);
+    }
+
+    @Override
+    public void applyWithoutResult(long index, Bytes command) {
+        checker.applyWithoutResult(index, command);
+    }
+
+    @Override
+    public void applied(long index) {
+        checker.applied(index);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public boolean maintain() {
+        Store before = database.store();
+        boolean more = database.maintain();
+        if (database.store() != before) {
+            checker.onStoreReplaced();
+        }
+        return more;
+    }
+
+    @Override
+    public Image snapshot() {
+        return database.snapshot();
+    }
+
+    @Override
+    public Image snapshotForFollower() {
+        return choice.happens(LOGICAL_SNAPSHOTS)
+                ? database.snapshot()
+                : database.snapshotForFollower();
+    }
+
+    @Override
+    public Loader restorer(int clusterVersion) {
+        checker.onRestoreStarted();
+        return database.restorer(clusterVersion);
+    }
+
+    @Override
+    public ResultCodec<Result> resultCodec() {
+        return database.resultCodec();
+    }
+
+    @Override
+    public void clusterVersionRaised(int version) {
+        database.clusterVersionRaised(version);
+    }
+
+    @Override
+    public long snapshotBytes() {
+        return database.snapshotBytes();
+    }
+
+    @Override
+    public void commit(Position position) {
+        database.commit(position);
+    }
+
+    @Override
+    public void flush() {
+        database.flush();
+    }
+
+    @Override
+    public long durableIndex() {
+        return database.durableIndex();
+    }
+
+    @Override
+    public boolean isDurable() {
+        return database.isDurable();
+    }
+
+    @Override
+    public void saveResult(long index, Bytes result) {
+        database.saveResult(index, result);
+    }
+
+    @Override
+    public @Nullable Bytes savedResult(long index) {
+        return database.savedResult(index);
+    }
+
+    @Override
+    public void discardResults(long index) {
+        database.discardResults(index);
+    }
+}

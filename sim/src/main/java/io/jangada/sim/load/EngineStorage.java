@@ -1,0 +1,106 @@
+package io.jangada.sim.load;
+
+import io.jangada.database.ConversionListener;
+import io.jangada.database.DurableDatabase;
+import io.jangada.kv.Result;
+import io.jangada.kv.engine.CheckpointImport;
+import io.jangada.kv.engine.EngineDirectory;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.world.MachineStorage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
+
+/**
+ * One host's engine directory, on which each process runs the product's {@link DurableDatabase}.
+ * Caches and conversion steps are mostly tiny, because the simulated stores are.
+ */
+final class EngineStorage implements MachineStorage<Result> {
+    private final Host host;
+    private final Choice choice;
+    private final Function<DurableDatabase, EngineDatabase.Checker> checkers;
+    private final MemoryEngineDirectory directory = new MemoryEngineDirectory();
+    private EngineDatabase.@Nullable Checker running;
+
+    EngineStorage(Host host, Function<DurableDatabase, EngineDatabase.Checker> checkers) {
+        this.host = host;
+        this.choice = host.choice();
+        this.checkers = checkers;
+        directory.delayFlushes(true);
+    }
+
+    @Override
+    public DurableStateMachine<Result> newMachine() {
+        // The probability that the disk is too full for the next step of a conversion.
+        double full = choice.happens(0.2) ? 0.02 : 0;
+        DurableDatabase database =
+                new DurableDatabase(
+                        new CrashingDirectory(),
+                        choice.spread(1, 1 << 20),
+                        () -> choice.happens(full) ? 0 : Long.MAX_VALUE,
+                        new ConversionListener() {},
+                        (int) choice.spread(64, 16 << 10));
+        running = checkers.apply(database);
+        return new EngineDatabase(database, running, choice);
+    }
+
+    @Override
+    public void completeFlushes() {
+        boolean unused = directory.completeFlushes();
+        directory.missCache(choice.happens(0.5));
+    }
+
+    @Override
+    public void crash(boolean powerCut) {
+        if (running != null) {
+            running.onCrashed();
+            running = null;
+            directory.crash(host.drawSurviving(directory.unflushedBatches()));
+        }
+    }
+
+    @Override
+    public void discard() {
+        String unused = directory.setAside();
+    }
+
+    /** The directory, in which the process may die just before or after an activation. */
+    private final class CrashingDirectory implements EngineDirectory {
+        @Override
+        public void activate(StorageEngine engine) {
+            host.crashPoint(DurableCase.CRASHED_BEFORE_ACTIVATION);
+            directory.activate(engine);
+            host.crashPoint(DurableCase.CRASHED_AFTER_ACTIVATION);
+        }
+
+        @Override
+        public @Nullable StorageEngine open() {
+            return directory.open();
+        }
+
+        @Override
+        public StorageEngine create() {
+            return directory.create();
+        }
+
+        @Override
+        public CheckpointImport startImport() {
+            return directory.startImport();
+        }
+
+        @Override
+        public String setAside() {
+            return directory.setAside();
+        }
+
+        @Override
+        public void close() {
+            directory.close();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.jangada.sim.world;
+
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.sim.chance.Choice;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Connects one host to its {@link MachineStorage}: starts, crashes and background flushes. */
+final class DurableHost<R> implements MachineStorage.Host {
+    private static final long FLUSH_DELAY_MIN_NANOS = 2_000_000;
+    private static final long FLUSH_DELAY_MAX_NANOS = 3_000_000_000L;
+    private static final double CRASH_AT_POINT = 0.1;
+
+    private final World<R> world;
+    private final SimHost<R> host;
+    private final Choice choice;
+    private final DurabilityCheck check;
+    private final MachineStorage<R> storage;
+
+    /** The longest time that a flush of this host takes. */
+    private final long flushDelayNanos;
+
+    private @Nullable MonitoredDurableMachine<R> machine;
+
+    DurableHost(
+            World<R> world,
+            SimHost<R> host,
+            Choice choice,
+            DurabilityCheck check,
+            Function<MachineStorage.Host, MachineStorage<R>> storage) {
+        this.world = world;
+        this.host = host;
+        this.choice = choice;
+        this.check = check;
+        this.flushDelayNanos = choice.spread(10 * FLUSH_DELAY_MIN_NANOS, FLUSH_DELAY_MAX_NANOS);
+        this.storage = storage.apply(this);
+    }
+
+    DurabilityCheck check() {
+        return check;
+    }
+
+    @Override
+    public Choice choice() {
+        return choice;
+    }
+
+    @Override
+    public void crashPoint(DurableCase reached) {
+        if (host.isUp()
+                && world.eventQueue().now() < world.setup().troubled()
+                && choice.happens(CRASH_AT_POINT)) {
+            world.trace("!", host.id, reached.label());
+            check.count(reached);
+            throw new DiskFaultModel.SimulatedCrash();
+        }
+    }
+
+    /** Creates and opens the state machine of the process that is starting. */
+    Position openMachine() {
+        machine = new MonitoredDurableMachine<>(storage.newMachine(), world, host, this);
+        try {
+            return machine.open();
+        } catch (RuntimeException thrown) {
+            world.oracle().report("I21", host.id + " cannot open its intact state: " + thrown);
+            return Position.NONE;
+        }
+    }
+
+    MonitoredStateMachine<R> machine() {
+        return Objects.requireNonNull(machine, "recovery did not open the state machine");
+    }
+
+    void scheduleFlush() {
+        world.eventQueue()
+                .after(
+                        choice.between(FLUSH_DELAY_MIN_NANOS, flushDelayNanos),
+                        () -> {
+                            storage.completeFlushes();
+                            scheduleFlush();
+                        });
+    }
+
+    void crash(boolean powerCut) {
+        machine = null;
+        storage.crash(powerCut);
+    }
+
+    /** Stops the member, discards its state machine's state, and starts it again. */
+    void loseState() {
+        world.trace("!", host.id, "loses the state of its state machine");
+        host.crash();
+        storage.discard();
+        check.onStateLost();
+        world.eventQueue()
+                .after(choice.between(1, world.setup().core().electionTimeoutMin()), host::start);
+    }
+}

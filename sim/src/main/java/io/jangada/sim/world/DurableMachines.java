@@ -1,0 +1,111 @@
+package io.jangada.sim.world;
+
+import io.jangada.node.Member;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.chance.KeyedRandom;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The durable state machines of a cluster, and what happens to them besides the scene's faults:
+ * backups, requests for a snapshot, and the loss of a machine's whole state.
+ */
+final class DurableMachines<R> {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int VOTERS_TO_SURVIVE_LOSS = 3;
+
+    private final World<R> world;
+    private final Choice choice;
+    private final List<DurableHost<R>> hosts = new ArrayList<>();
+
+    DurableMachines(
+            World<R> world, long seed, Function<MachineStorage.Host, MachineStorage<R>> storage) {
+        this.world = world;
+        this.choice = KeyedRandom.of(seed, "durable machines", 0);
+        TreeMap<Long, Long> states = new TreeMap<>();
+        for (SimHost<R> host : world.hosts()) {
+            Choice own = KeyedRandom.of(seed, "machine storage", host.number);
+            DurabilityCheck check = new DurabilityCheck(world, host, states);
+            hosts.add(new DurableHost<>(world, host, own, check, storage));
+        }
+    }
+
+    DurableHost<R> of(SimHost<R> host) {
+        return hosts.get(host.number);
+    }
+
+    void begin() {
+        hosts.forEach(DurableHost::scheduleFlush);
+        repeat(4 * SECOND, this::requestSnapshot);
+        if (choice.happens(0.6)) {
+            repeat(30 * SECOND, this::loseState);
+        }
+    }
+
+    /** Runs {@code action} at random intervals of up to {@code nanos} during the fault phase. */
+    private void repeat(long nanos, Runnable action) {
+        long at = world.eventQueue().now() + choice.between(1, nanos);
+        if (at < world.setup().troubled()) {
+            world.eventQueue()
+                    .at(
+                            at,
+                            () -> {
+                                action.run();
+                                repeat(nanos, action);
+                            });
+        }
+    }
+
+    /** Prefers a member that has just started, because its machine may be ahead of it. */
+    private void requestSnapshot() {
+        SimHost<R> host =
+                world.hosts().stream()
+                        .filter(DurableMachines::isStarting)
+                        .filter(each -> choice.happens(0.5))
+                        .findFirst()
+                        .orElse(world.hosts().get(choice.below(hosts.size())));
+        Member<R> member = host.member();
+        if (member == null) {
+            return;
+        }
+        if (choice.happens(0.2)) {
+            var unused = member.saveSnapshot();
+        } else {
+            DurabilityCheck check = of(host).check();
+            check.onBackupRequested();
+            var unused =
+                    member.snapshot()
+                            .thenAccept(check::onBackup)
+                            .exceptionally(thrown -> {
+                                world.oracle().report("I23", "reading a backup threw " + thrown);
+                                return null;
+                            });
+        }
+    }
+
+    private static boolean isStarting(SimHost<?> host) {
+        Member<?> member = host.member();
+        return member != null && !member.hasCaughtUp();
+    }
+
+    private void loseState() {
+        SimHost<R> host = world.hosts().get(choice.below(hosts.size()));
+        if (!world.setup().changes()) {
+            // The minority whose disks other faults may corrupt, so that a majority stays intact.
+            int minority = (hosts.size() - 1) / 2;
+            if (minority > 0) {
+                hosts.get(host.number % minority).loseState();
+            }
+        } else if (world.oracle().members(host.id).voters().size() >= VOTERS_TO_SURVIVE_LOSS
+                && world.hosts().stream().noneMatch(this::isDamaged)) {
+            of(host).loseState();
+        }
+    }
+
+    private boolean isDamaged(SimHost<R> host) {
+        return host.corrupted || of(host).check().isRebuilding();
+    }
+}
