@@ -69,6 +69,10 @@ enum Problem {
     INVARIANT("The %s does not hold.", ""),
     TEST_THROWS("The %s threw an exception.", "The exception comes from the test's own code."),
     BAD_TEST("The %s cannot be used.", ""),
+    DURABLE_MACHINE(
+            "%s is a DurableStateMachine, which Simulation does not support.",
+            "To test its commands and snapshots, pass a plain StateMachine that runs the same"
+                    + " logic on storage in memory."),
     UNTESTED("The simulation tested too little of %s.", ""),
     JANGADA(
             "This is a bug in Jangada, not in %s.",

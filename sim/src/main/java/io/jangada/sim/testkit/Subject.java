@@ -1,5 +1,6 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,13 @@ final class Subject {
             throw new Defect(Problem.BAD_TEST, "factory", "It returned null.");
         }
         name = nameOf(machine.getClass());
+        if (machine instanceof DurableStateMachine) {
+            throw new Defect(
+                    Problem.DURABLE_MACHINE,
+                    name,
+                    "The simulation has no disk for it, and would never call open, commit or"
+                            + " flush.");
+        }
         if (recent.stream().anyMatch(other -> other == machine) && hasFields(machine.getClass())) {
             throw new Defect(Problem.SAME_INSTANCE, name, "Two calls returned the same object.");
         }

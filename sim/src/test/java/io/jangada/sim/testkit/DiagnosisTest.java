@@ -3,6 +3,7 @@ package io.jangada.sim.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -813,6 +814,30 @@ final class DiagnosisTest {
                         "The command generator cannot be used.\n\nIt returned null");
         assertThat(failure(() -> null))
                 .hasMessageStartingWith("The factory cannot be used.\n\nIt returned null");
+    }
+
+    @Test
+    void refusesDurableStateMachine() {
+        class StoredLedger extends Ledger implements DurableStateMachine<String> {
+            @Override
+            public Position open() {
+                return Position.NONE;
+            }
+
+            @Override
+            public void commit(Position position) {}
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public long durableIndex() {
+                return 0;
+            }
+        }
+        assertThat(failure(StoredLedger::new))
+                .hasMessageStartingWith("StoredLedger is a DurableStateMachine, which Simulation")
+                .hasMessageContaining("pass a plain StateMachine");
     }
 
     @Test
