@@ -275,6 +275,13 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return current != null;
     }
 
+    /** Any thread may call this. */
+    @Override
+    public boolean isDiskFull() {
+        DatabaseEngine engine = current;
+        return engine != null && engine.engine().isDiskFull();
+    }
+
     @Override
     public void saveResult(long index, Bytes result) {
         DatabaseEngine engine = current;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * state of some earlier {@code commit}. It must never store the changes of a batch without that
  * batch's position.
  *
- * <p>The apply thread calls all methods but {@link #open}; {@link Node#close} calls {@link #flush}
- * and {@link #durableIndex} once that thread has ended. The application closes the machine after
- * the member.
+ * <p>The apply thread calls all methods but {@link #open} and {@link #isDiskFull}; {@link
+ * Node#close} calls {@link #flush} and {@link #durableIndex} once that thread has ended. The
+ * application closes the machine after the member.
  *
  * <p>After a start, the member calls {@link #applied} and runs queries only once it has seen the
  * stored position committed, which needs a leader. It then calls {@link #clusterVersionRaised} with
@@ -76,6 +76,18 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
      */
     default boolean isDurable() {
         return true;
+    }
+
+    /**
+     * Whether the machine lacks the disk space for more commands. The member then acts as if its
+     * log were full: it rejects proposals with {@link Reason#NO_SPACE} and hands over leadership.
+     * It also takes no snapshot for a follower, and does not flush when it closes. Committed
+     * commands still arrive, so return true while there is room left for a flush.
+     *
+     * <p>Any thread may call this, for every proposal, so it must be cheap and must not throw.
+     */
+    default boolean isDiskFull() {
+        return false;
     }
 
     /**

@@ -404,7 +404,7 @@ public final class Member<R> {
                 || (!fragmented && command.size() > entryCommandBytesMax())) {
             return Reason.TOO_LARGE;
         }
-        if (journal.isDiskFull()) {
+        if (isDiskFull()) {
             return Reason.NO_SPACE;
         }
         if (driver.isBehind()) {
@@ -702,7 +702,7 @@ public final class Member<R> {
 
     /** See {@link Node#isDiskFull}. */
     public boolean isDiskFull() {
-        return journal.isDiskFull();
+        return driver.isDiskFull();
     }
 
     /**

@@ -28,6 +28,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
         boolean savesResults = true;
         boolean seekable = true;
         boolean unreadable;
+        volatile boolean diskFull;
 
         /** Snapshots are padded with this many bytes, which differ from snapshot to snapshot. */
         int paddingBytes;
@@ -76,6 +77,11 @@ public final class DurableCounter implements DurableStateMachine<Long> {
             throw new AssertionError("unexpected commit of " + position);
         }
         storage.written = new State(position, counter.sum, new TreeMap<>(results));
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return storage.diskFull;
     }
 
     @Override

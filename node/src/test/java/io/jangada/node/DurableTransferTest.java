@@ -44,6 +44,17 @@ class DurableTransferTest extends DurableClusterTestBase {
         world.until(() -> follower.member.stats().snapshotReceived() > 0);
     }
 
+    @Test
+    void leaderTakesNoSnapshotWhileItsMachineLacksSpace() {
+        VirtualMember follower = leaveBehind();
+        world.all().forEach(one -> one.storage.diskFull = true);
+        world.run(5_000 * MS);
+        assertThat(world.all()).allMatch(one -> one.counter.snapshots == 0);
+
+        world.all().forEach(one -> one.storage.diskFull = false);
+        awaitSum(follower, 50);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void sendsOneSnapshotAndLeavesNoFullFile(boolean seekable) {

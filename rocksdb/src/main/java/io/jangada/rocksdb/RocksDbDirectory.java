@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * A directory of RocksDB engines. The caller must make sure that no other process writes it; a
@@ -25,11 +26,15 @@ public final class RocksDbDirectory implements EngineDirectory {
     /** The least memory that the engines of a directory can work with: 4 MiB. */
     public static final long MEMORY_BYTES_MIN = 4 << 20;
 
+    /** More than the files of an empty engine take. */
+    private static final long NEW_ENGINE_BYTES = 1 << 20;
+
     private static final System.Logger LOG = System.getLogger(RocksDbDirectory.class.getName());
 
     private final Path root;
     private final long memoryBytes;
     private final boolean readOnly;
+    private final DiskSpace space;
 
     // All guarded by this, which is never held while an engine waits for a flush or is closed.
     private final EngineFiles files;
@@ -44,6 +49,10 @@ public final class RocksDbDirectory implements EngineDirectory {
     private boolean activeUnknown;
 
     private RocksDbDirectory(Path root, long memoryBytes, boolean readOnly) {
+        this(root, memoryBytes, readOnly, () -> DiskSpace.usableBytes(root));
+    }
+
+    RocksDbDirectory(Path root, long memoryBytes, boolean readOnly, LongSupplier usableBytes) {
         if (memoryBytes < MEMORY_BYTES_MIN) {
             throw new IllegalArgumentException(
                     "memoryBytes must be at least " + MEMORY_BYTES_MIN + ", was " + memoryBytes);
@@ -52,6 +61,7 @@ public final class RocksDbDirectory implements EngineDirectory {
         this.memoryBytes = memoryBytes;
         this.readOnly = readOnly;
         this.files = new EngineFiles(root);
+        this.space = new DiskSpace(root, RocksDbOptions.writeBufferBytes(memoryBytes), usableBytes);
     }
 
     /**
@@ -122,6 +132,19 @@ public final class RocksDbDirectory implements EngineDirectory {
         }
     }
 
+    /**
+     * The free disk space, in bytes, below which the engines {@linkplain StorageEngine#isDiskFull
+     * report a full disk}. Other files on the same disk should leave this much.
+     */
+    public long headroomBytes() {
+        return space.headroomBytes();
+    }
+
+    /** Whether an engine or an import of this directory lacks disk space. Thread-safe. */
+    public synchronized boolean isDiskFull() {
+        return space.isFull() || engines.stream().anyMatch(RocksDbEngine::isDiskFull);
+    }
+
     @Override
     public synchronized @Nullable StorageEngine open() {
         if (!engines.isEmpty() || !imports.isEmpty() || !checkpoints.isEmpty()) {
@@ -133,6 +156,10 @@ public final class RocksDbDirectory implements EngineDirectory {
             active = files.findActive();
             if (!readOnly) {
                 files.deleteLeftovers(active);
+            }
+            if (!readOnly && active != null) {
+                space.releaseReserveIfNeeded();
+                space.createReserve();
             }
         } catch (IOException error) {
             throw RocksDbErrors.translate(root, error);
@@ -146,7 +173,7 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     private RocksDbEngine openEngine(Path directory, NativeDatabase.Mode mode) {
         RocksDbEngine engine =
-                new RocksDbEngine(NativeDatabase.open(directory, options(), mode), this);
+                new RocksDbEngine(NativeDatabase.open(directory, options(), mode), this, space);
         engines.add(engine);
         if (!readOnly) {
             engine.startErrorPolling();
@@ -163,7 +190,7 @@ public final class RocksDbDirectory implements EngineDirectory {
         return options;
     }
 
-    private void requireOpen() {
+    private synchronized void requireOpen() {
         if (closed) {
             throw RocksDbErrors.closed(root);
         }
@@ -176,7 +203,17 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     @Override
-    public synchronized StorageEngine create() {
+    public StorageEngine create() {
+        awaitRoomForEngine();
+        return createEngine();
+    }
+
+    private void awaitRoomForEngine() {
+        requireWritable();
+        space.await(NEW_ENGINE_BYTES, this::requireOpen);
+    }
+
+    private synchronized StorageEngine createEngine() {
         Path directory = createEngineDirectory();
         try {
             return openEngine(directory, NativeDatabase.Mode.CREATE);
@@ -187,7 +224,6 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     private Path createEngineDirectory() {
-        requireWritable();
         requireOpen();
         try {
             return files.createEngine();
@@ -197,10 +233,13 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     @Override
-    public synchronized CheckpointImport startImport() {
-        RocksDbImport started = new RocksDbImport(createEngineDirectory(), this);
-        imports.add(started);
-        return started;
+    public CheckpointImport startImport() {
+        awaitRoomForEngine();
+        synchronized (this) {
+            RocksDbImport started = new RocksDbImport(createEngineDirectory(), this, space);
+            imports.add(started);
+            return started;
+        }
     }
 
     synchronized StorageEngine openImported(RocksDbImport finished) {
@@ -242,6 +281,7 @@ public final class RocksDbDirectory implements EngineDirectory {
             }
             Path replaced = active;
             active = directory;
+            space.createReserve();
             if (replaced != null
                     && engines.stream().noneMatch(open -> open.directory().equals(replaced))) {
                 deleteEngine(replaced);

@@ -22,16 +22,24 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 
 /** One RocksDB as a {@link StorageEngine}, with a column family for each table and no log. */
 final class RocksDbEngine implements StorageEngine {
 
-    private static final long DISK_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long ERROR_POLL_MILLIS = 1000;
+    private static final long ERROR_POLL_MILLIS = 250;
+
+    /** The free space is measured at each poll, and after this many written bytes. */
+    private static final long MEASURE_INTERVAL_BYTES = 1 << 20;
+
+    /** What a flush writes in addition to the write buffers. */
+    private static final long FLUSH_OVERHEAD_BYTES = 1 << 20;
+
+    /** Each attempt of a compaction that does not fit fills the disk for a moment. */
+    private static final long COMPACTION_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final NativeDatabase database;
     private final RocksDbDirectory owner;
+    private final DiskSpace space;
     private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
     private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
@@ -40,14 +48,19 @@ final class RocksDbEngine implements StorageEngine {
     private final ExecutorService compactor =
             Executors.newSingleThreadExecutor(threads("jangada-store-compact"));
 
+    /** RocksDB has run out of space, and has not resumed yet. */
     private volatile boolean diskFull;
+
+    /** Owned by the writing thread. */
+    private long unmeasuredBytes;
 
     @FunctionalInterface
     private interface Call {
         void run() throws RocksDBException;
     }
 
-    RocksDbEngine(NativeDatabase database, RocksDbDirectory owner) {
+    RocksDbEngine(NativeDatabase database, RocksDbDirectory owner, DiskSpace space) {
+        this.space = space;
         this.database = database;
         this.owner = owner;
         this.reader = new RocksDbReader(database, database.reading, this::record);
@@ -58,10 +71,12 @@ final class RocksDbEngine implements StorageEngine {
     void startErrorPolling() {
         var unused =
                 flusher.scheduleWithFixedDelay(
-                        this::pollError,
-                        ERROR_POLL_MILLIS,
-                        ERROR_POLL_MILLIS,
-                        TimeUnit.MILLISECONDS);
+                        this::poll, ERROR_POLL_MILLIS, ERROR_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void poll() {
+        space.measure();
+        pollError();
     }
 
     private void pollError() {
@@ -75,7 +90,10 @@ final class RocksDbEngine implements StorageEngine {
         } catch (RocksDBException error) {
             if (RocksDbErrors.isDiskFull(error)) {
                 diskFull = true;
-            } else if (!RocksDbErrors.isIncomplete(error)) {
+                return;
+            }
+            diskFull = false;
+            if (!RocksDbErrors.isIncomplete(error)) {
                 EngineException unused = record(error);
             }
         } finally {
@@ -109,6 +127,11 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public void write(WriteBatch batch) {
         owner.requireWritable();
+        unmeasuredBytes += batch.bytes();
+        if (unmeasuredBytes >= MEASURE_INTERVAL_BYTES) {
+            unmeasuredBytes = 0;
+            space.measure();
+        }
         callWhenSpaceIsFree(() -> {
             try (var converted = new org.rocksdb.WriteBatch()) {
                 for (WriteBatch.Write write : batch.writes()) {
@@ -129,7 +152,12 @@ final class RocksDbEngine implements StorageEngine {
         return submit(flusher, this::flushNow);
     }
 
+    /** Waits for room first, so that small writes still succeed on a full disk. */
     void flushNow() {
+        while (space.measure() < property("rocksdb.size-all-mem-tables") + FLUSH_OVERHEAD_BYTES) {
+            pause();
+        }
+        awaitResume();
         callWhenSpaceIsFree(() -> {
             try (FlushOptions options = new FlushOptions()) {
                 database.db.flush(
@@ -144,11 +172,18 @@ final class RocksDbEngine implements StorageEngine {
                 compactor,
                 () -> {
                     flushNow();
-                    for (ColumnFamilyHandle family : database.families) {
-                        callWhenSpaceIsFree(() ->
-                                database.db.compactRange(family, null, null, database.compacting));
-                    }
+                    database.families.forEach(this::compact);
                 });
+    }
+
+    private void compact(ColumnFamilyHandle family) {
+        while (!tryCall(() -> database.db.compactRange(family, null, null, database.compacting))) {
+            long failedAtNanos = System.nanoTime();
+            while (System.nanoTime() - failedAtNanos < COMPACTION_RETRY_NANOS) {
+                pause();
+            }
+            awaitResume();
+        }
     }
 
     private CompletableFuture<Void> submit(ExecutorService executor, Runnable task) {
@@ -162,6 +197,8 @@ final class RocksDbEngine implements StorageEngine {
 
     @Override
     public Checkpoint checkpoint() {
+        owner.requireWritable();
+        flushNow();
         return owner.checkpoint(
                 target ->
                         callWhenSpaceIsFree(() -> {
@@ -177,15 +214,30 @@ final class RocksDbEngine implements StorageEngine {
         callWhenSpaceIsFree(database.db::verifyChecksum);
     }
 
-    /** RocksDB resumes by itself within seconds of space becoming free. */
     private void callWhenSpaceIsFree(Call call) {
         while (!tryCall(call)) {
             diskFull = true;
-            LockSupport.parkNanos(DISK_FULL_RETRY_NANOS);
-            if (Thread.currentThread().isInterrupted()) {
-                throw EngineException.failure(
-                        "interrupted while the disk of " + directory() + " was full", null);
-            }
+            pause();
+            awaitResume();
+        }
+    }
+
+    /**
+     * RocksDB resumes by itself within seconds of space becoming free, but only once its threads
+     * are idle. Requesting a flush again and again would keep them busy forever.
+     */
+    private void awaitResume() {
+        for (pollError(); diskFull; pollError()) {
+            pause();
+            space.measure();
+        }
+    }
+
+    /** Waits a moment for disk space, and throws if the engine has been closed. */
+    private void pause() {
+        space.pause();
+        if (database.isClosing()) {
+            throw RocksDbErrors.closed(directory());
         }
     }
 
@@ -225,16 +277,21 @@ final class RocksDbEngine implements StorageEngine {
 
     @Override
     public boolean isDiskFull() {
-        return diskFull;
+        return diskFull || space.isFull();
     }
 
     @Override
     public long diskBytes() {
+        return property("rocksdb.total-sst-files-size");
+    }
+
+    /** The sum over all tables, or 0 once the engine is closed. */
+    private long property(String name) {
         if (!database.tryAcquire()) {
             return 0;
         }
         try {
-            return database.db.getAggregatedLongProperty("rocksdb.total-sst-files-size");
+            return database.db.getAggregatedLongProperty(name);
         } catch (RocksDBException unknownProperty) {
             return 0;
         } finally {

@@ -53,7 +53,15 @@ final class RocksDbErrors {
 
     static boolean isDiskFull(RocksDBException error) {
         Status status = error.getStatus();
-        return status != null && status.getSubCode() == Status.SubCode.NoSpace;
+        // A stalled write and a compaction that is refused for lack of space have no such code.
+        return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
+                || saysNoSpace(error)
+                || String.valueOf(error.getMessage()).contains("Compaction too large");
+    }
+
+    /** The JDK reports a full disk only in the message. */
+    static boolean saysNoSpace(Exception error) {
+        return String.valueOf(error.getMessage()).contains("No space left on device");
     }
 
     private static boolean hasCode(RocksDBException error, Status.Code code) {

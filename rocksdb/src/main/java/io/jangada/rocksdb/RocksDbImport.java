@@ -18,6 +18,7 @@ final class RocksDbImport implements CheckpointImport {
 
     private final Path directory;
     private final RocksDbDirectory owner;
+    private final DiskSpace space;
 
     // All guarded by this, because the directory may close the import from another thread.
     private ByteBuffer header = ByteBuffer.allocate(CheckpointFormat.HEADER_BYTES);
@@ -27,9 +28,12 @@ final class RocksDbImport implements CheckpointImport {
 
     private @Nullable FileChannel file;
     private long fileBytesLeft;
-    private boolean closed;
 
-    RocksDbImport(Path directory, RocksDbDirectory owner) {
+    /** Not guarded, because a write holds the lock while it waits for disk space. */
+    private volatile boolean closed;
+
+    RocksDbImport(Path directory, RocksDbDirectory owner, DiskSpace space) {
+        this.space = space;
         this.directory = directory;
         this.owner = owner;
     }
@@ -41,6 +45,7 @@ final class RocksDbImport implements CheckpointImport {
     @Override
     public synchronized void write(ByteBuffer chunk) {
         requireOpen();
+        space.await(chunk.remaining() + DiskSpace.MARGIN_BYTES, this::requireOpen);
         try {
             while (chunk.hasRemaining()) {
                 if (file != null) {
@@ -63,9 +68,18 @@ final class RocksDbImport implements CheckpointImport {
 
     private void writeContent(FileChannel target, ByteBuffer chunk) throws IOException {
         int length = (int) Math.min(chunk.remaining(), fileBytesLeft);
-        int written = target.write(chunk.slice(chunk.position(), length));
-        chunk.position(chunk.position() + written);
-        fileBytesLeft -= written;
+        try {
+            int written = target.write(chunk.slice(chunk.position(), length));
+            chunk.position(chunk.position() + written);
+            fileBytesLeft -= written;
+        } catch (IOException error) {
+            if (!RocksDbErrors.saysNoSpace(error)) {
+                throw error;
+            }
+            space.measure();
+            space.pause(); // Nothing was written, so the caller tries again.
+            requireOpen();
+        }
     }
 
     private void readHeader(ByteBuffer chunk) throws IOException {
@@ -119,9 +133,9 @@ final class RocksDbImport implements CheckpointImport {
 
     @Override
     public void close() {
+        closed = true;
         try {
             synchronized (this) {
-                closed = true;
                 if (file != null) {
                     file.close();
                 }

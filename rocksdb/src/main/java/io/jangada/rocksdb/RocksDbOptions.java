@@ -42,7 +42,7 @@ final class RocksDbOptions implements AutoCloseable {
 
     RocksDbOptions(long memoryBytes) {
         Cache cache = own(new LRUCache(memoryBytes, 2, false, 0.5));
-        long writeBufferBytes = Math.min(memoryBytes / 3, WRITE_BUFFER_BYTES_MAX);
+        long writeBufferBytes = writeBufferBytes(memoryBytes);
         WriteBufferManager buffers = own(new WriteBufferManager(writeBufferBytes, cache));
         existing = database(buffers);
         creating = database(buffers).setCreateIfMissing(true).setCreateMissingColumnFamilies(true);
@@ -51,6 +51,11 @@ final class RocksDbOptions implements AutoCloseable {
                     new ColumnFamilyDescriptor(
                             familyName(table), family(table, cache, writeBufferBytes)));
         }
+    }
+
+    /** The most that one flush writes. */
+    static long writeBufferBytes(long memoryBytes) {
+        return Math.min(memoryBytes / 3, WRITE_BUFFER_BYTES_MAX);
     }
 
     private DBOptions database(WriteBufferManager buffers) {

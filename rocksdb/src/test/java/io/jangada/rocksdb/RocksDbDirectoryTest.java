@@ -184,10 +184,10 @@ class RocksDbDirectoryTest {
         engine.checkpoint().close();
         directory.startImport().close();
         directory.create().close();
-        assertThat(listing(1)).containsExactly("engine-1");
+        assertThat(listing(1)).containsExactly("engine-1", "reserve");
         directory.activate(directory.create());
         engine.close();
-        assertThat(listing(1)).containsExactly("engine-5");
+        assertThat(listing(1)).containsExactly("engine-5", "reserve");
 
         Files.createDirectory(root.resolve("checkpoint-9.tmp"));
         Files.createDirectory(root.resolve("engine-2"));
@@ -195,7 +195,7 @@ class RocksDbDirectoryTest {
         Files.createFile(root.resolve("engine-8.inactive"));
         restart();
 
-        assertThat(listing(1)).containsExactly("engine-5");
+        assertThat(listing(1)).containsExactly("engine-5", "reserve");
     }
 
     @Test
@@ -224,7 +224,7 @@ class RocksDbDirectoryTest {
             assertThatThrownBy(() -> target.write(ByteBuffer.wrap(header)))
                     .hasMessage("invalid checkpoint: a file has a name that RocksDB does not use");
         }
-        assertThat(listing(1)).containsExactly("engine-1");
+        assertThat(listing(1)).containsExactly("engine-1", "reserve");
     }
 
     @Test

@@ -22,7 +22,7 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
 
     /**
      * Applies a batch atomically. The caller may then clear and reuse it. The call waits while the
-     * engine's write buffers are full, and while {@linkplain #isDiskFull the disk is}.
+     * engine's write buffers are full, and may wait while {@linkplain #isDiskFull the disk is}.
      */
     void write(WriteBatch batch);
 
@@ -53,7 +53,10 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
      */
     @Nullable EngineException failure();
 
-    /** Whether the engine lacks the disk space to make writes durable. Never throws. */
+    /**
+     * Whether the engine lacks the disk space to make writes durable, or soon would. Cheap, and
+     * never throws.
+     */
     boolean isDiskFull();
 
     /** The approximate size of the engine's files, in bytes. Never throws. */

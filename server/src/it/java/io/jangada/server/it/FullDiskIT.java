@@ -23,7 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 
 /** A member on its own small file system, which fills up and later has space again. */
 final class FullDiskIT {
@@ -73,21 +75,27 @@ final class FullDiskIT {
                 Client client = Client.builder().endpoints(List.of("127.0.0.1:" + port)).build()) {
             Await.until("it serves", () -> tryPut(client, 0));
             Await.until("two segments are preallocated", () -> freeBytes() < 180L * MIB);
-            Files.write(ballast, new byte[(int) freeBytes() - 40 * MIB]);
+            assertThat(
+                            run(
+                                    "fallocate",
+                                    "-l",
+                                    Long.toString(freeBytes() - 80 * MIB),
+                                    ballast.toString()))
+                    .isZero();
             written = 1;
             while (tryPut(client, written)) {
                 written++;
-                assertThat(written).as("the disk gets full").isLessThan(130);
+                assertThat(written).as("the disk gets full").isLessThan(100);
             }
             CallException refused =
                     catchThrowableOfType(CallException.class, () -> client.put("more", "x"));
             assertThat(refused.code()).isEqualTo("RESOURCE_EXHAUSTED");
             assertThat(refused).hasMessage("etcdserver: mvcc: database space exceeded");
-            assertThat(log).content().containsOnlyOnce("WARN  MonitoredDisk: the disk is full: ");
-            assertThat(client.get("key0").map(KeyValue::text)).hasValue(value());
+            assertThat(log).content().containsPattern("WARN  \\w+: the disk is full: ");
+            assertThat(client.get("key0").map(KeyValue::text)).hasValue(value(0));
             assertThat(freeBytes())
                     .as("the member leaves the remaining space free")
-                    .isGreaterThan(30L * MIB);
+                    .isGreaterThan(4L * MIB);
 
             Files.delete(ballast);
             int next = written;
@@ -100,7 +108,7 @@ final class FullDiskIT {
                 Client client = Client.builder().endpoints(List.of("127.0.0.1:" + port)).build()) {
             Await.until("it serves again", () -> tryPut(client, 0));
             for (int i = 0; i < written; i++) {
-                assertThat(client.get("key" + i).map(KeyValue::text)).hasValue(value());
+                assertThat(client.get("key" + i).map(KeyValue::text)).hasValue(value(i));
             }
             assertThat(member.isAlive()).isTrue();
         }
@@ -123,13 +131,16 @@ final class FullDiskIT {
         return mounted.toFile().getUsableSpace();
     }
 
-    private static String value() {
-        return "x".repeat(MIB);
+    /** The store cannot compress these. */
+    private static String value(int number) {
+        byte[] bytes = new byte[MIB / 4 * 3];
+        new Random(number).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
     }
 
     private static boolean tryPut(Client client, int number) {
         try {
-            client.put("key" + number, value());
+            client.put("key" + number, value(number));
             return true;
         } catch (CallException refused) {
             return false;

@@ -104,7 +104,9 @@ public record DataDirectory(
         }
         Opening recovery;
         try {
-            MonitoredDisk disk = new MonitoredDisk(FileDisk.open(directory.resolve(MEMBER)));
+            MonitoredDisk disk =
+                    new MonitoredDisk(
+                            FileDisk.open(directory.resolve(MEMBER)), store::headroomBytes);
             recovery =
                     forceNow
                             ? Recovery.forceNewCluster(

@@ -9,15 +9,21 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * A {@link Disk} decorator that logs a slow recovery, and when the disk becomes full or has free
- * space again.
+ * space again. It also keeps a new WAL segment from taking the room that the store needs for a
+ * flush, because the log can shrink only after one.
  */
 final class MonitoredDisk implements Disk {
     private static final System.Logger LOG = System.getLogger(MonitoredDisk.class.getName());
 
+    /** Smaller files may use the headroom: a checkpoint needs them in order to free segments. */
+    private static final long LARGE_FILE_BYTES = 16 << 20;
+
     private final Disk disk;
+    private final LongSupplier headroomBytes;
 
     /** The size of the largest file that did not fit; 0 while the disk has free space. */
     private final AtomicLong refusedBytes = new AtomicLong();
@@ -26,7 +32,8 @@ final class MonitoredDisk implements Disk {
     private volatile @Nullable RecoveryProgress recovery =
             new RecoveryProgress(System::nanoTime, line -> LOG.log(Level.INFO, line));
 
-    MonitoredDisk(Disk disk) {
+    MonitoredDisk(Disk disk, LongSupplier headroomBytes) {
+        this.headroomBytes = headroomBytes;
         this.disk = disk;
     }
 
@@ -61,6 +68,7 @@ final class MonitoredDisk implements Disk {
     @Override
     public void create(String file, long bytes) throws IOException {
         try {
+            requireHeadroom(file, bytes);
             disk.create(file, bytes);
         } catch (NoSpace refused) {
             if (refusedBytes.getAndAccumulate(Math.max(1, bytes), Math::max) == 0) {
@@ -76,6 +84,20 @@ final class MonitoredDisk implements Disk {
         long needed = refusedBytes.get();
         if (needed > 0 && bytes >= needed && refusedBytes.compareAndSet(needed, 0)) {
             LOG.log(Level.INFO, "the disk has room again, so its NOSPACE alarm is cleared");
+        }
+    }
+
+    private void requireHeadroom(String file, long bytes) throws NoSpace {
+        long headroom = bytes < LARGE_FILE_BYTES ? 0 : headroomBytes.getAsLong();
+        if (headroom == 0) {
+            return;
+        }
+        long usable = disk.usableBytes();
+        if (usable < bytes + headroom) {
+            throw new NoSpace(
+                    "%s needs %d bytes and the store %d, but only %d are free"
+                            .formatted(file, bytes, headroom, usable),
+                    null);
         }
     }
 

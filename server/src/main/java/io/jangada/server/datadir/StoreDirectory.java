@@ -2,7 +2,6 @@ package io.jangada.server.datadir;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -49,6 +48,11 @@ public final class StoreDirectory implements AutoCloseable {
     private @Nullable EngineException corruption;
 
     private @Nullable FileStore fileStore;
+
+    /** Whether recovery has ended. It may use all free space. */
+    private volatile boolean opened;
+
+    private volatile boolean closedEarly;
 
     /** Carries a refusal through recovery, which allows no checked exception. */
     static final class Refusal extends RuntimeException {
@@ -99,13 +103,19 @@ public final class StoreDirectory implements AutoCloseable {
         return database;
     }
 
+    /** The free space that the log must leave for the store. Any thread. */
+    long headroomBytes() {
+        return opened && database.isDurable() ? engines.headroomBytes() : 0;
+    }
+
+    /** The space that a conversion may use. */
     private long usableBytes() {
         try {
             if (fileStore == null) {
                 // The store may be a mount point or a link to another disk.
                 fileStore = Files.getFileStore(Files.exists(path) ? path : config.dataDir());
             }
-            return fileStore.getUsableSpace();
+            return Math.max(0, fileStore.getUsableSpace() - engines.headroomBytes());
         } catch (IOException _) {
             return Long.MAX_VALUE;
         }
@@ -209,6 +219,7 @@ public final class StoreDirectory implements AutoCloseable {
         }
         Bytes owner = StoreOwner.encode(identity);
         database.setRecord(StoreOwner.RECORD, owner);
+        opened = true;
     }
 
     /** Says that the store is corrupt, and names the file or else the directory. */
@@ -245,16 +256,22 @@ public final class StoreDirectory implements AutoCloseable {
      * under it: now if that is known, and else after a time. Call this before closing the node.
      */
     public void prepareClose() {
-        StorageEngine engine = database.store().engine();
-        if (engine != null && engine.isDiskFull()) {
+        if (engines.isDiskFull()) {
+            closedEarly = true;
             database.close();
         }
         CompletableFuture<?> _ =
                 closed.orTimeout(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .exceptionallyAsync(_ -> {
+                            closedEarly = true;
                             database.close();
                             return null;
                         });
+    }
+
+    /** Whether {@code failure} is only the result of {@link #prepareClose}. Any thread. */
+    public boolean isCausedByClose(@Nullable Throwable failure) {
+        return closedEarly && failure instanceof EngineException;
     }
 
     /** Closes the engine. The node has flushed it, if it stopped cleanly. */

@@ -51,6 +51,9 @@ public final class MemberSupervisor implements AutoCloseable {
 
         @Override
         public void fatal(String reason, @Nullable Throwable cause) {
+            if (store.isCausedByClose(cause)) {
+                return;
+            }
             EngineException found = findCorruption(cause);
             if (found == null) {
                 stop.fatal(reason, cause);

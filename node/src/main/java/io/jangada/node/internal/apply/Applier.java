@@ -190,6 +190,11 @@ public final class Applier<R> implements Part {
         return durable;
     }
 
+    /** See {@link DurableStateMachine#isDiskFull}. Any thread. */
+    public boolean isDiskFull() {
+        return durable != null && durable.machine().isDiskFull();
+    }
+
     /** Null unless the state machine is durable. */
     public @Nullable Checkpointer checkpointer() {
         return checkpointer;
@@ -273,10 +278,13 @@ public final class Applier<R> implements Part {
 
     /**
      * Starts a flush of a durable machine after the last turn. Returns a test for its completion,
-     * or null if there is nothing to flush.
+     * or null if there is nothing to flush or no room for it.
      */
     public @Nullable BooleanSupplier flushMachine() {
         if (durable == null || failed || restorer != null || !durable.machine().isDurable()) {
+            return null;
+        }
+        if (isDiskFull()) {
             return null;
         }
         DurableStateMachine<R> target = durable.machine();

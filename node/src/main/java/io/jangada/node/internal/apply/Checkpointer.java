@@ -65,7 +65,8 @@ public final class Checkpointer {
                 checkpointRequested = false;
                 capture(lastApplied);
             }
-            if (exportRequested) {
+            // On a full disk the capture could wait for a flush, and reads with it.
+            if (exportRequested && !machine.isDiskFull()) {
                 exportRequested = false;
                 Image image = machine.snapshotForFollower();
                 inbox.report(

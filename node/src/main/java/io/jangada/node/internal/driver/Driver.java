@@ -357,9 +357,14 @@ public final class Driver<R> implements Part {
         return isLeader() && applier.lastApplied() >= termStartIndex;
     }
 
+    /** Whether the log or a durable state machine lacks disk space. Any thread. */
+    public boolean isDiskFull() {
+        return journal.isDiskFull() || applier.isDiskFull();
+    }
+
     /** Clients cannot use their sessions while the disk is full, so that time is not idle time. */
     private void expireSessions(long now) {
-        if (journal.isDiskFull()) {
+        if (isDiskFull()) {
             sessionExpirer.restartTimers();
         } else if (isCaughtUpLeader()) {
             sessionExpirer.expireIdle(
@@ -413,7 +418,7 @@ public final class Driver<R> implements Part {
     }
 
     private void reviewLeadership(long now) {
-        boolean diskFull = journal.isDiskFull();
+        boolean diskFull = isDiskFull();
         slowDisk.update(now, journal.writeInFlightNanos(now), raft.status());
         boolean diskHealthy = !diskFull && !slowDisk.isSlow();
         transfers.transferIfDiskBad(
@@ -540,7 +545,7 @@ public final class Driver<R> implements Part {
             }
             // A leader needs disk space for its first entry; without it, it could not even serve
             // reads.
-            case Message.TimeoutNow ignored -> !journal.isDiskFull();
+            case Message.TimeoutNow ignored -> !isDiskFull();
             default -> true;
         };
     }

@@ -113,6 +113,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     @Override
+    public boolean isDiskFull() {
+        return database.isDiskFull();
+    }
+
+    @Override
     public boolean isDurable() {
         return database.isDurable();
     }

@@ -1,0 +1,125 @@
+package io.jangada.rocksdb;
+
+import io.jangada.kv.engine.EngineException;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/**
+ * Watches the free space of an engine directory. The disk counts as full while there is still room
+ * for a flush, because RocksDB accepts no write at all after a flush has failed. Thread-safe.
+ */
+final class DiskSpace {
+    private static final System.Logger LOG = System.getLogger(DiskSpace.class.getName());
+
+    static final String RESERVE_FILE = "reserve";
+
+    /** Opening an engine writes a new manifest, which RocksDB keeps below this size. */
+    static final int RESERVE_BYTES = 4 << 20;
+
+    /** Room for the small files of the engine and of its owner. */
+    static final long MARGIN_BYTES = 2L * RESERVE_BYTES;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Path root;
+    private final long headroomBytes;
+    private final LongSupplier usableBytes;
+
+    private volatile boolean full;
+
+    DiskSpace(Path root, long writeBufferBytes, LongSupplier usableBytes) {
+        this.root = root;
+        this.headroomBytes = writeBufferBytes + MARGIN_BYTES;
+        this.usableBytes = usableBytes;
+    }
+
+    /** The free space at {@code path}, or unlimited if it is unknown, as before the path exists. */
+    static long usableBytes(Path path) {
+        File directory = path.toFile();
+        long usable = directory.getUsableSpace();
+        return usable > 0 || directory.getTotalSpace() > 0 ? usable : Long.MAX_VALUE;
+    }
+
+    long headroomBytes() {
+        return headroomBytes;
+    }
+
+    /** The result of the last {@link #measure}. */
+    boolean isFull() {
+        return full;
+    }
+
+    /** Updates {@link #isFull}, and returns the free space. */
+    synchronized long measure() {
+        long usable = usableBytes.getAsLong();
+        if (!full && usable < headroomBytes) {
+            full = true;
+            LOG.log(
+                    Level.WARNING,
+                    "the disk is full: the store in %s needs %d free bytes, but has only %d; writes are refused until there is room: free space on the disk, or enlarge it"
+                            .formatted(root, headroomBytes, usable));
+        } else if (full && usable >= headroomBytes + MARGIN_BYTES) {
+            full = false;
+            LOG.log(Level.INFO, "the disk has room again for the store in " + root);
+            createReserve();
+        }
+        return usable;
+    }
+
+    /**
+     * Waits until the disk has {@code bytes} free.
+     *
+     * @param requireOpen throws to end the wait
+     */
+    void await(long bytes, Runnable requireOpen) {
+        while (measure() < bytes) {
+            pause();
+            requireOpen.run();
+        }
+    }
+
+    /** Waits a moment before another attempt. */
+    void pause() {
+        LockSupport.parkNanos(RETRY_NANOS);
+        if (Thread.currentThread().isInterrupted()) {
+            throw EngineException.failure(
+                    "interrupted while the disk of " + root + " was full", null);
+        }
+    }
+
+    /** Gives up the reserve if an engine could not be opened otherwise. */
+    synchronized void releaseReserveIfNeeded() throws IOException {
+        if (measure() < RESERVE_BYTES) {
+            Files.deleteIfExists(root.resolve(RESERVE_FILE));
+        }
+    }
+
+    /** Completes the reserve if there is room. It needs no fsync, as each start checks its size. */
+    synchronized void createReserve() {
+        Path file = root.resolve(RESERVE_FILE);
+        if (full || file.toFile().length() >= RESERVE_BYTES) {
+            return;
+        }
+        try (FileChannel reserve =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            ByteBuffer zeros = ByteBuffer.allocate(256 << 10);
+            while (reserve.size() < RESERVE_BYTES) {
+                reserve.write(zeros.clear());
+            }
+        } catch (IOException error) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot write " + file + ", so a start on a full disk may fail: " + error);
+        }
+    }
+}
