@@ -53,10 +53,11 @@ final class RocksDbErrors {
 
     static boolean isDiskFull(RocksDBException error) {
         Status status = error.getStatus();
-        // A stalled write and a compaction that is refused for lack of space have no such code.
+        // A stalled write has no such code. A compaction that is refused for lack of space has
+        // RocksDB's code CompactionTooLarge, which reaches Java as Undefined and without a text.
         return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
                 || saysNoSpace(error)
-                || String.valueOf(error.getMessage()).contains("Compaction too large");
+                || hasCode(error, Status.Code.Undefined);
     }
 
     /** The JDK reports a full disk only in the message. */
