@@ -98,8 +98,9 @@ final class EndToEndCluster
     }
 
     /** Returns a cluster with the short election timeouts of the Raft paper. */
-    static EndToEndCluster withShortTimeouts() {
-        return of("--heartbeat-interval", "30", "--election-timeout", "150");
+    static EndToEndCluster withShortTimeouts(String... flags) {
+        Stream<String> timeouts = Stream.of("--heartbeat-interval=30", "--election-timeout=150");
+        return of(Stream.concat(timeouts, Stream.of(flags)).toArray(String[]::new));
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A member whose disk fails once under load stops at once, with one line that gives the reason. The
@@ -27,7 +28,8 @@ final class FailingDiskIT {
     private static final Duration PROGRESS_TIMEOUT = Await.TIMEOUT;
     private static final int PUTS = 20;
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.FLAGS);
 
     /** Shared by all tests, like the cluster. */
     private static final HistoryClients CLIENTS = new HistoryClients(CLUSTER, 9);
@@ -66,6 +68,28 @@ final class FailingDiskIT {
             CLUSTER.start(victim);
             running.check();
         }
+    }
+
+    /** The flush thread writes a table file, and then the manifest that lists it. */
+    @ParameterizedTest
+    @CsvSource({"true, write", "false, fdatasync"})
+    void stopsWhenWriteOrFsyncOfTheStoreFails(boolean onLeader, String call) {
+        int leader = CLUSTER.awaitLeader();
+        int victim = onLeader ? leader : EndToEndCluster.others(leader)[0];
+        try (RunningClients running = new RunningClients()) {
+            EngineActivity.await(CLUSTER, victim);
+            long thread = CLUSTER.member(victim).nativeThreadId("rocksdb:high");
+            Strace strace = Strace.inject(CLUSTER, thread, call, "error=EIO:when=1");
+            assertStopsWith(victim, strace, storeFailure(victim, "([0-9]+\\.sst|MANIFEST-[0-9]+)"));
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            CLUSTER.start(victim);
+            running.check();
+        }
+    }
+
+    private static String storeFailure(int member, String file) {
+        String store = Pattern.quote(CLUSTER.data(member).resolve("store").toString());
+        return ".*" + store + "/engine-[0-9]+/" + file + ": Input/output error.*";
     }
 
     /** Both a candidate and a voter write the vote file before they send anything. */
@@ -111,6 +135,10 @@ final class FailingDiskIT {
     }
 
     private static void assertStops(int member, Strace strace, String reason) {
+        assertStopsWith(member, strace, reason + "; .+; then restart the member");
+    }
+
+    private static void assertStopsWith(int member, Strace strace, String message) {
         assertThat(CLUSTER.member(member).awaitExit()).isEqualTo(JangadaCommand.HALTED);
         long millis = Strace.millisToExit(strace.awaitEnd());
         System.out.println("stopped " + millis + " ms after the call failed");
@@ -125,6 +153,6 @@ final class FailingDiskIT {
                 .filteredOn(line -> line.contains("jangada: fatal: "))
                 .singleElement()
                 .asString()
-                .matches("\\S+Z ERROR jangada: fatal: " + reason + "; .+; then restart the member");
+                .matches("\\S+Z ERROR jangada: fatal: " + message);
     }
 }

@@ -8,7 +8,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kills all members at once. Any two of them then have every acknowledged write (X1). */
 final class KillAllIT {
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withShortTimeouts();
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.withShortTimeouts(EngineActivity.RARE_FLAGS);
 
     @Test
     void firstPairRecoversEveryAcknowledgedWrite() {
@@ -26,6 +28,7 @@ final class KillAllIT {
         CLUSTER.awaitLeader();
         try (WriteLoad load = WriteLoad.start(CLUSTER, 8)) {
             load.awaitMore(1_000);
+            EngineActivity.await(CLUSTER, 0, 1, 2);
             Await.until("a write is in flight", load::isInFlight);
             CLUSTER.kill(0, 1, 2);
             load.stop();

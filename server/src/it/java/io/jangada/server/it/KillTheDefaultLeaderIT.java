@@ -7,7 +7,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Like {@link KillTheLeaderIT}, with the default timeouts. */
 @Tag("slow")
 final class KillTheDefaultLeaderIT {
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.RARE_FLAGS);
 
     @Test
     void everyAcknowledgedWriteSurvivesTwentyLeaders() {

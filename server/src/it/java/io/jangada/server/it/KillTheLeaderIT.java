@@ -7,7 +7,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Kills the leader under load, with the election timeouts of the Raft paper. */
 @Tag("long")
 final class KillTheLeaderIT {
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withShortTimeouts();
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.withShortTimeouts(EngineActivity.RARE_FLAGS);
 
     @Test
     void everyAcknowledgedWriteSurvivesItsLeader() {

@@ -17,6 +17,7 @@ final class LeaderKillScenario {
         try (WriteLoad load = WriteLoad.start(cluster, WRITERS)) {
             for (int round = 0; round < rounds; round++) {
                 load.awaitMore(WRITES_MIN);
+                EngineActivity.await(cluster, 0, 1, 2);
                 killTheLeader(cluster, load);
             }
             load.awaitMore(WRITES_MIN);

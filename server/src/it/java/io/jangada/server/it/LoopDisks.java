@@ -133,6 +133,25 @@ final class LoopDisks implements MemberEnvironment {
         }
     }
 
+    /** Takes all but {@code freeBytes} of the member's disk, as another program might. */
+    void fill(int member, long freeBytes) {
+        Path disk = mounted(member);
+        // A file system keeps some of its free space for metadata, so one large file may not fit.
+        for (long step = 1L << 30; step >= 4096; step /= 4) {
+            while (disk.toFile().getUsableSpace() - step >= freeBytes) {
+                String file = disk + "/ballast" + System.nanoTime();
+                if (shell().tryRun("fallocate -l " + step + " '" + file + "'").status() != 0) {
+                    break;
+                }
+            }
+        }
+    }
+
+    /** Undoes {@link #fill}. */
+    void free(int member) {
+        shell().run("rm '" + mounted(member) + "'/ballast*");
+    }
+
     @Override
     public String host(int member) {
         return "127.0.0.1";

@@ -21,7 +21,8 @@ final class ManyPowerCutsIT {
 
     private static final LoopDisks DISKS = new LoopDisks(1);
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS);
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.FLAGS);
 
     @Test
     void acknowledgedWritesSurvivePowerCuts() {

@@ -14,7 +14,8 @@ final class PowerCutIT {
 
     private static final LoopDisks DISKS = new LoopDisks(0);
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS);
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.FLAGS);
 
     @Test
     void acknowledgedWritesSurvivePowerCuts() {

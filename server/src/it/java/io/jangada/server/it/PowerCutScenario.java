@@ -78,6 +78,7 @@ final class PowerCutScenario {
 
     private void cut(HistoryClients clients, int... members) {
         clients.start();
+        EngineActivity.await(cluster, members);
         clients.awaitMore(PUTS_MIN, PROGRESS_TIMEOUT);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(DELAY_MILLIS_MAX)));
         loopDisks.cutPower(members);

@@ -51,11 +51,16 @@ final class Strace {
             String threadName,
             String calls,
             String injection) {
+        return inject(cluster, cluster.member(member).threadId(threadName), calls, injection);
+    }
+
+    /** The same for the thread with the operating system's id {@code thread}. */
+    static Strace inject(EndToEndCluster cluster, long thread, String calls, String injection) {
         return attach(
                 cluster.directory().resolve("strace" + System.nanoTime()),
                 "-ttt",
                 "-p",
-                Long.toString(cluster.member(member).threadId(threadName)),
+                Long.toString(thread),
                 "-e",
                 "trace=" + calls,
                 "-e",
@@ -78,7 +83,10 @@ final class Strace {
      */
     private static List<Double> times(String trace, String line) {
         List<Double> times =
-                Pattern.compile("(?m)^(?:[0-9]+ +)?([0-9]+\\.[0-9]+) " + line + "$")
+                Pattern.compile(
+                                "(?m)^(?:[0-9]+ +|\\[pid +[0-9]+\\] )?([0-9]+\\.[0-9]+) "
+                                        + line
+                                        + "$")
                         .matcher(trace)
                         .results()
                         .map(found -> Double.valueOf(found.group(1)))

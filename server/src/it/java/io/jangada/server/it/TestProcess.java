@@ -134,6 +134,19 @@ final class TestProcess implements AutoCloseable {
         return Long.parseLong(line.group(1));
     }
 
+    /** Returns the id of a thread that native code has started, and that the JVM does not list. */
+    long nativeThreadId(String name) {
+        Path threads = Path.of("/proc", Long.toString(pid()), "task");
+        String found =
+                run(
+                                log.resolveSibling(""),
+                                List.of("grep", "-rlx", "--include=comm", name, threads.toString()))
+                        .out();
+        Matcher id = Pattern.compile("/task/([0-9]+)/comm").matcher(found);
+        assertThat(id.find()).as("a thread %s in %s", name, found).isTrue();
+        return Long.parseLong(id.group(1));
+    }
+
     /** Returns the time on the member's wall clock. */
     Instant clock() {
         String uptime = jcmd("VM.uptime", "-date");
