@@ -59,13 +59,19 @@ final class BackupFormatsTest {
                 : "jangada " + BackupFile.read(file, true, _ -> {}).header().clusterVersion();
     }
 
-    private TestMember restore(Path backup, String... flags) throws Exception {
+    /** Starts the member with a hold, so that only the restore decides its cluster version. */
+    private TestMember restore(Path backup, int clusterVersion) throws Exception {
         Path data = folder.resolve("restored");
         CommandResult result =
-                CommandResult.run("snapshot", "restore", "" + backup, "--data-dir=" + data);
+                CommandResult.run(
+                        "snapshot",
+                        "restore",
+                        "" + backup,
+                        "--data-dir=" + data,
+                        "--max-cluster-version=" + clusterVersion);
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
-        return TestMember.start(data, flags);
+        return TestMember.start(data, "--max-cluster-version=1");
     }
 
     @Test
@@ -76,7 +82,7 @@ final class BackupFormatsTest {
             assertThat(formatOf(member, "etcd")).isEqualTo("etcd");
             backup = save(member.channel(), null);
         }
-        try (TestMember member = restore(backup, "--max-cluster-version=1")) {
+        try (TestMember member = restore(backup, 1)) {
             assertThat(member.replica().clusterVersion()).isOne();
         }
     }
@@ -154,7 +160,7 @@ final class BackupFormatsTest {
                     .matches("\\p{XDigit}+, %d, %d, \\d+ kB, 3.6.0\n".formatted(revision, keys));
         }
         // The hold shows that the version comes from the backup, and not from a later raise.
-        try (TestMember member = restore(backup, "--max-cluster-version=1")) {
+        try (TestMember member = restore(backup, 2)) {
             assertThat(member.replica().clusterVersion()).isEqualTo(2);
             ServedState.assertServes(SampleData.asRoot(member.channel()), state);
             SampleData.assertUsersHaveTheirAccess(member.channel());
