@@ -26,6 +26,11 @@ final class JangadaCommand {
         return main(classPath(), options, "server");
     }
 
+    /** Returns an offline command, such as {@code verify}, with these JVM options. */
+    static List<String> tool(List<String> options, String... arguments) {
+        return main(classPath(), options, arguments);
+    }
+
     /** Returns the command that runs the server module of any build with these arguments. */
     static List<String> main(String classPath, List<String> options, String... arguments) {
         List<String> command = new ArrayList<>();

@@ -22,8 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Restores snapshots of etcd that are far larger than the heap. */
 @Tag("slow")
@@ -41,7 +39,7 @@ final class LargeEtcdSnapshotIT {
     private final String peerUrl = "http://127.0.0.1:" + FreePorts.free(1).getFirst();
 
     @Test
-    void restoresTenTimesTheHeapAndNamesTheFlagsThatTheServerNeeds() throws IOException {
+    void restoresTenTimesTheHeap() throws IOException {
         Path snapshot =
                 snapshotOf(client -> {
                     for (int first = 0; first < KEYS * VERSIONS; first += PUTS_PER_TXN) {
@@ -57,14 +55,9 @@ final class LargeEtcdSnapshotIT {
         ExitResult result = restore(snapshot);
         assertThat(result.status()).as(result.out()).isZero();
         assertThat(result.out()).contains("Restored 1000 keys at revision 301", "size: 301 MB");
-        Matcher advice =
-                Pattern.compile("--quota-backend-bytes (\\d+) and JANGADA_JAVA_OPTS=(-Xmx\\d+m)")
-                        .matcher(result.out());
-        assertThat(advice.find()).as(result.out()).isTrue();
 
-        List<String> server = new ArrayList<>(JangadaCommand.server(List.of(advice.group(2))));
+        List<String> server = new ArrayList<>(JangadaCommand.server(List.of("-Xmx64m")));
         server.addAll(flags("restored"));
-        server.add("--quota-backend-bytes=" + advice.group(1));
         try (TestProcess member = TestProcess.start(folder.resolve("member.log"), server);
                 Client client = client()) {
             member.awaitLine("ready to serve client requests");
@@ -78,7 +71,7 @@ final class LargeEtcdSnapshotIT {
     }
 
     @Test
-    void saysSoIfTheKeysAloneExceedTheHeap() throws IOException {
+    void restoresKeysThatAloneExceedTheHeap() throws IOException {
         Path snapshot =
                 snapshotOf(client -> {
                     for (int i = 0; i < 500; i++) {
@@ -86,9 +79,8 @@ final class LargeEtcdSnapshotIT {
                     }
                 });
         ExitResult result = restore(snapshot);
-        assertThat(result.status()).isOne();
-        assertThat(result.out()).contains("its keys do not fit into a heap of").hasLineCount(1);
-        assertThat(folder.resolve("restored")).doesNotExist();
+        assertThat(result.status()).as(result.out()).isZero();
+        assertThat(result.out()).startsWith("Restored 500 keys at revision 501");
     }
 
     private static ByteString key(int put) {
