@@ -39,7 +39,9 @@ final class Inventory {
 
     private final JsonObject bom;
     private final Properties copyrights;
+    private final Path notices;
     private final Path home;
+    private final Path originals;
     private final Path licenses;
     private final JsonArray bundled = new JsonArray();
     private final StringBuilder index =
@@ -51,18 +53,27 @@ final class Inventory {
                     and notice files are in the folder that has the name of its jar.
                     """);
 
-    private Inventory(JsonObject bom, Properties copyrights, Path home) {
+    private Inventory(JsonObject bom, Path dist, Path home, Path originals) throws IOException {
         this.bom = bom;
-        this.copyrights = copyrights;
+        this.copyrights = load(dist.resolve("copyrights.properties"));
+        this.notices = dist.resolve("notices");
         this.home = home;
+        this.originals = originals;
         this.licenses = home.resolve("licenses");
     }
 
-    /** The arguments are Maven's SBOM, the file of copyright notices, and the package's folder. */
+    /**
+     * The arguments are Maven's SBOM, the folder of this file, the package's folder, and the folder
+     * of the server's jars as Maven delivered them.
+     */
     public static void main(String[] arguments) throws Exception {
         JsonElement bom = JsonParser.parseString(Files.readString(Path.of(arguments[0])));
         try {
-            new Inventory(bom.getAsJsonObject(), load(Path.of(arguments[1])), Path.of(arguments[2]))
+            new Inventory(
+                            bom.getAsJsonObject(),
+                            Path.of(arguments[1]),
+                            Path.of(arguments[2]),
+                            Path.of(arguments[3]))
                     .write();
         } catch (IllegalStateException incomplete) {
             System.err.println("jangada: " + incomplete.getMessage());
@@ -114,13 +125,24 @@ final class Inventory {
 
     private void addJar(Path jar) throws IOException, NoSuchAlgorithmException {
         String name = jar.getFileName().toString().replaceFirst("\\.jar$", "");
-        byte[] digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
-        String hash = HexFormat.of().formatHex(digest);
-        JsonObject component = find(name, hash);
+        String hash = sha256(jar);
+        Path original = originals.resolve(jar.getFileName());
+        String originalHash = Files.exists(original) ? sha256(original) : hash;
+        JsonObject component = find(name, originalHash);
+        if (!hash.equals(originalHash)) {
+            component.add(
+                    "pedigree",
+                    object(
+                            "notes",
+                            "Repacked without its native libraries. The one for this platform is in"
+                                    + " lib/native."));
+        }
         component.add("hashes", array(object("alg", "SHA-256", "content", hash)));
         bundled.add(component);
 
+        addNotices(text(component, "name"), licenses.resolve(name));
         boolean hasOwnText = extractLegalFiles(jar, licenses.resolve(name));
+        keepChosenLicense(component);
         String copyright = copyrights.getProperty(text(component, "group"));
         List<String> names = new ArrayList<>();
         for (JsonObject choice : objects(component, "licenses")) {
@@ -140,6 +162,32 @@ final class Inventory {
         }
         if (!isOurs(component)) {
             describe(name, component, String.join(", ", names), copyright);
+        }
+    }
+
+    private static String sha256(Path file) throws IOException, NoSuchAlgorithmException {
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file)));
+    }
+
+    /** Adds the notices of code that a library links statically and does not mention itself. */
+    private void addNotices(String artifact, Path folder) throws IOException {
+        Path file = notices.resolve(artifact + ".txt");
+        if (Files.exists(file)) {
+            Files.copy(file, Files.createDirectories(folder).resolve("NOTICE.txt"));
+        }
+    }
+
+    /** Where a library offers a choice of licences, keeps the one under which it is bundled. */
+    private void keepChosenLicense(JsonObject component) {
+        String chosen = copyrights.getProperty(text(component, "group") + ".license");
+        if (chosen != null) {
+            component
+                    .getAsJsonArray("licenses")
+                    .asList()
+                    .removeIf(choice ->
+                            !(choice.getAsJsonObject().get("license") instanceof JsonObject license
+                                    && text(license, "id").equals(chosen)));
         }
     }
 

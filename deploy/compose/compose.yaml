@@ -9,7 +9,7 @@ x-member: &member
   # The image is in no public registry, so a pull of this name could only fetch a stranger's.
   pull_policy: ${JANGADA_PULL_POLICY:-never}
   restart: unless-stopped
-  # A member sizes its heap, and with it its quota, from this limit. Swapping a heap stalls the member, so there is no swap.
+  # A member takes this limit as its memory budget, whatever the size of its store. Swapping a heap stalls the member, so there is no swap.
   mem_limit: ${JANGADA_MEMORY:-1g}
   memswap_limit: ${JANGADA_MEMORY:-1g}
   ulimits:

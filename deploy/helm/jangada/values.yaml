@@ -32,13 +32,13 @@ extraArgs: []
 # Further JVM options for the members, separated by spaces.
 javaOptions: ""
 
-# The memory limit is required: a member sizes its heap, and with it its quota, from the limit. Kubernetes requests the same amount.
+# The memory limit is required: a member takes it as its memory budget, at least 256Mi. Kubernetes requests the same amount.
 # A CPU limit is not advised, because a throttled leader misses its heartbeats.
 resources:
   requests:
     cpu: 500m
   limits:
-    memory: 2Gi
+    memory: 1Gi
 
 # Each member's volume. Kubernetes refuses to change these after the installation.
 persistence:
