@@ -403,27 +403,38 @@ final class LauncherTest {
     /** The cgroup is /a/b; a container may see its own limit at the root of the mount. */
     @ParameterizedTest
     @CsvSource({
-        "0::/a/b, a/b/memory.max, 1024, -Xmx512m",
-        "0::/a/b, a/memory.max, 8192, -Xmx5290m",
-        "0::/, memory.max, 512, -Xmx170m",
-        "0::/, memory.max, 384, -Xmx128m",
-        "4:memory:/a/b, memory/a/b/memory.limit_in_bytes, 2048, -Xmx1194m",
-        "'4:cpu,memory:/a/b', memory/memory.limit_in_bytes, 1024, -Xmx512m"
+        "0::/a/b, a/b/memory.max, 1024, -Xmx472m",
+        "0::/a/b, a/memory.max, 8192, -Xmx4248m",
+        "0::/, memory.max, 512, -Xmx200m",
+        "0::/, memory.max, 384, -Xmx136m",
+        "0::/, memory.max, 100, -Xmx64m",
+        "4:memory:/a/b, memory/a/b/memory.limit_in_bytes, 2048, -Xmx1008m",
+        "'4:cpu,memory:/a/b', memory/memory.limit_in_bytes, 1024, -Xmx472m"
     })
     void sizesHeapFromMemoryLimit(String cgroup, String file, long limitMib, String heap)
             throws Exception {
         joinCgroup(cgroup);
         sandbox.write("system/sys/fs/cgroup/a/b/memory.max", (12L << 30) + "\n");
         sandbox.write("system/sys/fs/cgroup/" + file, (limitMib << 20) + "\n");
-        assertThat(heapFlags(run("server"))).containsExactly(heap);
+        Run server = run("server");
+        assertThat(heapFlags(server)).containsExactly(heap);
+        assertThat(server.out().lines()).contains("-Djangada.memoryLimitBytes=" + (limitMib << 20));
+    }
+
+    @Test
+    void toolHasTheHeapOfAStoreInMemory() throws Exception {
+        joinCgroup("0::/");
+        assertThat(heapFlags(run("verify"))).isEmpty();
+        sandbox.write("system/sys/fs/cgroup/memory.max", (2L << 30) + "\n");
+        assertThat(heapFlags(run("verify"))).containsExactly("-Xmx1194m");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"max", "9223372036854771712", "34359738368", ""})
-    void leavesHeapToJvmWithoutLimitBelowHostMemory(String limit) throws Exception {
+    void usesDefaultBudgetWithoutLimitBelowHostMemory(String limit) throws Exception {
         joinCgroup("0::/");
         sandbox.write("system/sys/fs/cgroup/memory.max", limit + "\n");
-        assertThat(heapFlags(run("server"))).isEmpty();
+        assertThat(heapFlags(run("server"))).containsExactly("-Xmx200m");
     }
 
     @ParameterizedTest

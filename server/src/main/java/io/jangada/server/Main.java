@@ -48,6 +48,16 @@ public final class Main {
 
     private static final String EVENT_LOOPS = "com.linecorp.armeria.numCommonWorkers";
 
+    /** The system properties for the number of buffer pools, in both copies of Netty. */
+    private static final List<String> ARENAS =
+            List.of(
+                    "io.netty.allocator.numDirectArenas",
+                    "io.netty.allocator.numHeapArenas",
+                    "io.grpc.netty.shaded.io.netty.allocator.numDirectArenas",
+                    "io.grpc.netty.shaded.io.netty.allocator.numHeapArenas");
+
+    private static final long HEAP_BYTES_PER_ARENA = 100 << 20;
+
     private Main() {}
 
     /**
@@ -61,6 +71,10 @@ public final class Main {
         // batch.
         int cores = Runtime.getRuntime().availableProcessors();
         System.getProperties().putIfAbsent(EVENT_LOOPS, Integer.toString(cores));
+        // Each pool keeps up to 4 MiB for good, and Netty's default grows with the cores.
+        long arenas =
+                Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_ARENA, 1, 2 * cores);
+        ARENAS.forEach(name -> System.getProperties().putIfAbsent(name, Long.toString(arenas)));
         // Renegotiation would let a client trigger expensive handshakes at little cost to itself.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         boolean isServer = arguments.length > 0 && arguments[0].equals("server");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.server.config.Flags;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 
@@ -107,9 +106,8 @@ final class ConfigFileTest {
 
     @Test
     void readsAQuotaThatATemplateWroteAsAFloat() throws Exception {
-        long room = ServerConfig.maxQuotaForHeap(Runtime.getRuntime().maxMemory());
         assertThat(ConfigLoader.load(read("quota-backend-bytes: 8.589934592e+09")).quotaBytes())
-                .isEqualTo(Math.min(room, 8L << 30));
+                .isEqualTo(8L << 30);
     }
 
     @ParameterizedTest

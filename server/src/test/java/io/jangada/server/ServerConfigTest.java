@@ -1,9 +1,7 @@
 package io.jangada.server;
 
-import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
@@ -47,10 +45,7 @@ final class ServerConfigTest {
         assertThat(MemberUrl.join(config.listenClientUrls())).isEqualTo("http://localhost:2379");
         assertThat(config.heartbeatMillis()).isEqualTo(100);
         assertThat(config.electionMillis()).isEqualTo(1000);
-        assertThat(config.quotaBytes())
-                .isEqualTo(
-                        ServerConfig.effectiveQuota(
-                                0, ServerConfig.maxQuotaForHeap(Runtime.getRuntime().maxMemory())));
+        assertThat(config.quotaBytes()).isEqualTo(2L << 30);
         assertThat(config.txnOpsMax()).isEqualTo(128);
         assertThat(config.requestBytesMax()).isEqualTo(1_572_864);
         assertThat(config.receiveBytesMax()).isEqualTo(2_097_152);
@@ -163,10 +158,7 @@ final class ServerConfigTest {
         assertThat(MemberUrl.join(config.advertiseClientUrls()))
                 .isEqualTo("http://localhost:3,http://localhost:4");
         assertThat(config.txnOpsMax()).isEqualTo(7);
-        assertThat(config.quotaBytes())
-                .isEqualTo(
-                        ServerConfig.effectiveQuota(
-                                0, ServerConfig.maxQuotaForHeap(Runtime.getRuntime().maxMemory())));
+        assertThat(config.quotaBytes()).isEqualTo(2L << 30);
         assertThat(config.snapshots().entries()).isEqualTo(10_000);
         assertThat(config.warnings())
                 .containsExactly(
@@ -222,22 +214,12 @@ final class ServerConfigTest {
     }
 
     @Test
-    void capsTheQuotaAtWhatTheHeapAllows() throws StartupException {
-        long room = ServerConfig.maxQuotaForHeap(64L << 30);
-        assertThat(ServerConfig.effectiveQuota(0, room)).isEqualTo(2L << 30);
-        assertThat(ServerConfig.effectiveQuota(7, room)).isEqualTo(7);
-        assertThat(ServerConfig.effectiveQuota(-1, room)).isEqualTo(room);
-        assertThat(ServerConfig.effectiveQuota(0, ServerConfig.maxQuotaForHeap(1_000_000_000)))
-                .isEqualTo(400_000_000);
-        ServerConfig tooMuch = config("--quota-backend-bytes", "1000000000000");
-        assertThat(tooMuch.quotaBytes())
-                .isEqualTo(ServerConfig.maxQuotaForHeap(Runtime.getRuntime().maxMemory()));
-        assertThat(tooMuch.warnings())
-                .singleElement(as(STRING))
-                .startsWith(
-                        "--quota-backend-bytes is lowered to "
-                                + tooMuch.quotaBytes()
-                                + ", which is 40% of the heap");
+    void quotaIsIndependentOfTheHeap() throws StartupException {
+        assertThat(config("--quota-backend-bytes", "7").quotaBytes()).isEqualTo(7);
+        assertThat(config("--quota-backend-bytes", "-1").quotaBytes()).isEqualTo(Long.MAX_VALUE);
+        ServerConfig large = config("--quota-backend-bytes", "1000000000000");
+        assertThat(large.quotaBytes()).isEqualTo(1_000_000_000_000L);
+        assertThat(large.warnings()).isEmpty();
     }
 
     /** Each member would start as a cluster of its own. */

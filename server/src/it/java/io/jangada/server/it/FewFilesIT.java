@@ -30,7 +30,8 @@ final class FewFilesIT {
     private static final int MEBIBYTES = 100;
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of("--snapshot-bytes=50000000");
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.of("--snapshot-bytes=50000000", "--quota-backend-bytes=50000000");
 
     private static void restartWithLowLimits(int member) {
         CLUSTER.kill(member);
@@ -62,7 +63,7 @@ final class FewFilesIT {
     }
 
     @Test
-    void rejectsWritesBeyondHeapAndLosesNothing() {
+    void rejectsWritesBeyondQuotaAndLosesNothing() {
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
             restartWithLowLimits(i);
         }
@@ -71,7 +72,7 @@ final class FewFilesIT {
         AtomicInteger acknowledged = new AtomicInteger();
         assertThatThrownBy(
                         () -> {
-                            for (int i = 0; i < 1000; i++) { // twice the heap
+                            for (int i = 0; i < 1000; i++) { // five times the quota
                                 client.put(ByteString.copyFromUtf8("more/" + i), value);
                                 acknowledged.incrementAndGet();
                             }

@@ -39,6 +39,7 @@ final class JangadaCommand {
         command.add("-XX:CompileThresholdScaling=5"); // most startup code runs only once
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
+        command.add(EngineLibrary.OPTION);
         command.addAll(options);
         command.add("-Djangada.stopAtEndOfInput=true");
         command.addAll(List.of("-cp", classPath, "io.jangada.server.Main"));

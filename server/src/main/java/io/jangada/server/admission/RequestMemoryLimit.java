@@ -2,6 +2,7 @@ package io.jangada.server.admission;
 
 import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpRequestWriter;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.logging.RequestLogProperty;
 import com.linecorp.armeria.server.HttpService;
@@ -9,39 +10,61 @@ import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 
+import io.jangada.server.memory.MemoryBudget;
+
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits the memory of large requests, from their first bytes until their responses start. The
- * limit on calls cannot do that: a few dozen requests of 32 MiB fill a heap before any of them is
- * complete. Thread-safe.
+ * Limits the memory of requests, from their first bytes until their responses start. The limit on
+ * calls cannot do that: a few hundred requests of 1 MiB fill the memory before any of them is
+ * complete. Ordinary and large requests have a pool each, so that large ones cannot crowd out the
+ * others. Thread-safe.
  */
 public final class RequestMemoryLimit {
-    /** A request up to this size is not counted, so large ones cannot crowd out ordinary ones. */
-    static final long UNCOUNTED_BYTES = 2 << 20;
+    /** A request up to this size is not counted; the limit on calls bounds those. */
+    static final long UNCOUNTED_BYTES = 16 << 10;
+
+    /** A request above this size is large. The default request limit allows none. */
+    static final long ORDINARY_BYTES_MAX = 2 << 20;
 
     /** A member keeps about three copies of a write until it responds. */
-    private static final int HEAP_DIVISOR = 16;
+    private static final int ORDINARY_HEAP_DIVISOR = 8;
 
-    private final long bytesMax;
-    private long reservedBytes;
+    private static final int LARGE_HEAP_DIVISOR = 16;
 
-    RequestMemoryLimit(long bytesMax) {
-        this.bytesMax = bytesMax;
+    private final Pool ordinary;
+    private final Pool large;
+
+    /** Guarded by the enclosing limit. */
+    private static final class Pool {
+        final long bytesMax;
+        long reservedBytes;
+
+        Pool(long bytesMax) {
+            this.bytesMax = bytesMax;
+        }
     }
 
-    /** Returns a limit of one sixteenth of the heap. */
+    RequestMemoryLimit(long ordinaryBytesMax, long largeBytesMax) {
+        this.ordinary = new Pool(ordinaryBytesMax);
+        this.large = new Pool(largeBytesMax);
+    }
+
+    /** Returns a limit of an eighth of the heap, and a sixteenth more for large requests. */
     public static RequestMemoryLimit ofHeap() {
-        return new RequestMemoryLimit(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+        long heapBytes = MemoryBudget.current().heapBytes();
+        return new RequestMemoryLimit(
+                heapBytes / ORDINARY_HEAP_DIVISOR, heapBytes / LARGE_HEAP_DIVISOR);
     }
 
     /** Returns a limit that admits every request. */
     public static RequestMemoryLimit none() {
-        return new RequestMemoryLimit(Long.MAX_VALUE);
+        return new RequestMemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** The memory of one call's request. */
     public final class Reservation {
+        private Pool pool = ordinary;
         private long receivedBytes;
         private long heldBytes;
         private boolean released;
@@ -50,8 +73,8 @@ public final class RequestMemoryLimit {
 
         /**
          * Counts received bytes. Returns false if there is no room for them; the reservation is
-         * then released, and the caller must reject the request. The only large request always has
-         * room.
+         * then released, and the caller must reject the request. The only request of a pool always
+         * has room.
          */
         public boolean tryAdd(int bytes) {
             receivedBytes += bytes;
@@ -59,20 +82,23 @@ public final class RequestMemoryLimit {
                 return true;
             }
             synchronized (RequestMemoryLimit.this) {
-                long others = reservedBytes - heldBytes;
-                if (released || (others > 0 && receivedBytes > bytesMax - others)) {
-                    release();
+                pool.reservedBytes -= heldBytes;
+                heldBytes = 0;
+                pool = receivedBytes > ORDINARY_BYTES_MAX ? large : ordinary;
+                long others = pool.reservedBytes;
+                if (released || (others > 0 && receivedBytes > pool.bytesMax - others)) {
+                    released = true;
                     return false;
                 }
                 heldBytes = receivedBytes;
-                reservedBytes = others + heldBytes;
+                pool.reservedBytes += heldBytes;
                 return true;
             }
         }
 
         void release() {
             synchronized (RequestMemoryLimit.this) {
-                reservedBytes -= heldBytes;
+                pool.reservedBytes -= heldBytes;
                 heldBytes = 0;
                 released = true;
             }
@@ -119,13 +145,9 @@ public final class RequestMemoryLimit {
                     return grpc.serve(call, request);
                 }
                 call.setMaxRequestLength(lengthMax);
-                Reservation reservation = reserve(call);
-                HttpRequest counted =
-                        request.peekData(data -> {
-                            if (!reservation.tryAdd(data.length())) {
-                                throw rejection;
-                            }
-                        });
+                HttpRequestWriter counted = HttpRequest.streaming(request.headers());
+                request.subscribe(
+                        new RequestCounter(reserve(call), counted, rejection), call.eventLoop());
                 call.updateRequest(counted);
                 return grpc.serve(call, counted);
             }

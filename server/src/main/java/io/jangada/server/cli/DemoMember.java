@@ -1,6 +1,8 @@
 package io.jangada.server.cli;
 
 import io.jangada.server.config.StartupException;
+import io.jangada.server.memory.HeapSizing;
+import io.jangada.server.memory.MemoryBudget;
 
 import java.io.File;
 import java.io.IOException;
@@ -90,7 +92,10 @@ final class DemoMember {
         private List<String> command(String cluster) {
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.add("-Xmx1g");
+            command.addAll(
+                    HeapSizing.options(
+                            MemoryBudget.DEFAULT_BYTES,
+                            MemoryBudget.heapShare(MemoryBudget.DEFAULT_BYTES)));
             command.add("--enable-native-access=ALL-UNNAMED");
             command.add("--sun-misc-unsafe-memory-access=allow");
             command.add("-XX:+UseCompactObjectHeaders");

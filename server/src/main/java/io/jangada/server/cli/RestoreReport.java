@@ -4,8 +4,8 @@ import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
 
 import io.jangada.database.ImportedImage;
 import io.jangada.node.ClusterVersion;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.BackupRestorer;
+import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
 
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ record RestoreReport(BackupRestorer restore) {
         } else if (store >= defaultQuotaBytes) {
             warnings.add(
                     "at cluster version 1 the store is in memory, and that quota needs JANGADA_JAVA_OPTS=-Xmx%dm"
-                            .formatted(Math.ceilDiv(wanted, ServerConfig.maxQuotaForHeap(MIB))));
+                            .formatted(Math.ceilDiv(wanted, ClusterQuota.capForHeap(MIB))));
         }
         return warnings;
     }

@@ -8,6 +8,7 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.member.Logging;
+import io.jangada.server.member.MemberHeap;
 import io.jangada.server.member.MemberSupervisor;
 import io.jangada.server.member.OutOfMemoryGuard;
 import io.jangada.server.member.ProcessTerminator;
@@ -65,9 +66,13 @@ public final class ServerCommand implements Callable<Integer> {
         StoreDirectory.preloadLibrary();
         output.capture();
         SystemdNotifier systemd = SystemdNotifier.start(System.getenv("NOTIFY_SOCKET"));
-        ServerConfig config = ConfigLoader.load(Flags.read(arguments, System.getenv()));
+        Flags flags = Flags.read(arguments, System.getenv());
+        ServerConfig config = ConfigLoader.load(flags);
+        MemberHeap heap =
+                MemberHeap.prepare(config, flags.isRepeatable(arguments, System.getenv()));
         output.configure(config.log());
         config.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+        heap.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         ProcessTerminator terminator = new ProcessTerminator();
         OutOfMemoryGuard.install(terminator);
         MemberSupervisor member = MemberSupervisor.start(config, terminator);
@@ -77,6 +82,7 @@ public final class ServerCommand implements Callable<Integer> {
                     member.close();
                 };
         ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(stop));
+        heap.supervise(member);
         if (Boolean.getBoolean(STOP_AT_END_OF_INPUT)) {
             Thread.ofPlatform()
                     .daemon()

@@ -328,7 +328,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             restore.checkClusterVersion();
             space.require(restore.storeSize().dataBytes());
             RestoreReport report = new RestoreReport(restore);
-            report.warnings(ServerConfig.effectiveQuota(0, Long.MAX_VALUE), space)
+            report.warnings(ServerConfig.DEFAULT_QUOTA_BYTES, space)
                     .forEach(warning -> System.err.println("jangada: warning: " + warning));
             ClusterBootstrap bootstrap;
             try (ProgressLine progress = ProgressLine.onStderr()) {

@@ -1,11 +1,14 @@
 package io.jangada.server.config;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The server's settings from the command line, the environment or the configuration file, as
@@ -99,6 +102,24 @@ public record Flags(
             warnings.add("flags and ETCD_* variables have no effect when --config-file is set");
         }
         return ConfigFile.read(file, warnings).withoutIgnoredFlags();
+    }
+
+    /**
+     * Whether a second process would read the same settings. It would not if the configuration file
+     * is a pipe, or if a setting names a file descriptor.
+     */
+    public boolean isRepeatable(List<String> arguments, Map<String, String> environment)
+            throws StartupException {
+        String file = fromArguments(arguments).getOrDefault(KnownFlags.CONFIG_FILE, "");
+        if (file.isEmpty()) {
+            file = environment.getOrDefault("ETCD_CONFIG_FILE", "");
+        }
+        return (file.isEmpty() || Files.isRegularFile(Path.of(file)))
+                && Stream.concat(Stream.of(file), values.values().stream())
+                        .noneMatch(value ->
+                                value.contains("/dev/fd/")
+                                        || value.contains("/proc/self/fd/")
+                                        || value.contains("/dev/stdin"));
     }
 
     private Flags withoutIgnoredFlags() throws StartupException {

@@ -206,13 +206,22 @@ public final class KnownFlags {
                                         + " that slow followers can catch up without one. At most"
                                         + " 32 MiB are kept."),
                             new Flag(
+                                    "memory-budget-bytes",
+                                    "BYTES",
+                                    "the container's memory limit, or 536870912, which is 512 MiB",
+                                    "Memory of the whole process, whatever the size of the store:"
+                                        + " heap, network buffers, the storage engine's caches and"
+                                        + " the JVM. At least 268435456, which is 256 MiB. Not in"
+                                        + " etcd."),
+                            new Flag(
                                     "quota-backend-bytes",
                                     "BYTES",
                                     "2147483648, which is 2 GiB",
                                     "Raise the NOSPACE alarm and reject writes when the store"
-                                        + " exceeds this size. The store is in memory, so the quota"
-                                        + " is capped at 40% of the heap; a negative value selects"
-                                        + " that cap."),
+                                        + " exceeds this size; a negative value means no quota. The"
+                                        + " lowest value among the members applies to all. At"
+                                        + " cluster version 1, each member uses its own, capped at"
+                                        + " 40% of its heap."),
                             new Flag(
                                     "max-txn-ops",
                                     "COUNT",
@@ -224,8 +233,9 @@ public final class KnownFlags {
                                     "BYTES",
                                     "1572864, which is 1.5 MiB",
                                     "Maximum size of a client request: at most 67108864, which is"
-                                            + " 64 MiB. Above 4000000 it needs cluster version 2"
-                                            + " and a heap of 20 times the value."),
+                                        + " 64 MiB. Above 4000000 it needs cluster version 2 and a"
+                                        + " heap of 20 times the value; the default"
+                                        + " --memory-budget-bytes allows 10 MiB."),
                             new Flag(
                                     "max-concurrent-streams",
                                     "COUNT",
@@ -546,7 +556,7 @@ public final class KnownFlags {
                             names("client-cert-file client-key-file"),
                             names()),
                     new IgnoredGroup(
-                            "The store is in memory, and there is no bbolt backend to tune.",
+                            "There is no bbolt backend to tune.",
                             names(
                                     "backend-bbolt-freelist-type backend-batch-limit",
                                     "backend-batch-interval",

@@ -2,7 +2,10 @@ package io.jangada.server.config;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.kv.AutoCompaction;
+import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.memory.HeapSizing;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,7 @@ final class NumericFlags {
     /** A larger request could hardly reach all members within the request timeout. */
     private static final int REQUEST_BYTES_MAX = 64 << 20;
 
-    /** The copies of one request, which are most in JSON, must fit beside a full store. */
+    /** The copies of one request, which are most in JSON, must fit beside the queues and caches. */
     private static final int HEAP_BYTES_PER_REQUEST_BYTE = 20;
 
     private static final Duration PROGRESS_DEFAULT = Duration.ofMinutes(10);
@@ -87,11 +90,59 @@ final class NumericFlags {
             long neededMiB = Math.ceilDiv(wanted * HEAP_BYTES_PER_REQUEST_BYTE, 1 << 20);
             warnings.add(
                     ("--max-request-bytes %d needs a heap of %d MiB, but the heap has %d MiB; using"
-                                    + " %d. Enlarge the heap of every member, for example with"
-                                    + " JANGADA_JAVA_OPTS=-Xmx%dm")
-                            .formatted(wanted, neededMiB, heapBytes >> 20, fits, neededMiB));
+                         + " %d. Give every member --%s=%d, or with an explicit heap -Xmx%dm")
+                            .formatted(
+                                    wanted,
+                                    neededMiB,
+                                    heapBytes >> 20,
+                                    fits,
+                                    MemoryBudget.FLAG,
+                                    MemoryBudget.totalBytesForHeap(neededMiB << 20),
+                                    neededMiB));
         }
         return (int) Math.min(wanted, fits);
+    }
+
+    /**
+     * Returns 0 if the flag is not set. Lowers a budget above the memory that the member can get.
+     *
+     * @param limitBytes the container's memory limit, or 0
+     * @param isHeapDerived whether the heap follows from the budget
+     */
+    long memoryBudgetBytes(long limitBytes, boolean isHeapDerived) throws StartupException {
+        long wanted = clamped(MemoryBudget.FLAG, 0, 0, Long.MAX_VALUE);
+        String needs =
+                "a member needs at least %d bytes (%d MiB)"
+                        .formatted(MemoryBudget.BYTES_MIN, MemoryBudget.BYTES_MIN >> 20);
+        if (wanted > 0 && wanted < MemoryBudget.BYTES_MIN) {
+            throw new StartupException(
+                    "--%s %d is too small: %s".formatted(MemoryBudget.FLAG, wanted, needs));
+        }
+        if (isHeapDerived && limitBytes > 0 && limitBytes < MemoryBudget.BYTES_MIN) {
+            throw new StartupException(
+                    "the memory limit of %d bytes is too small for --%s: %s; raise the limit of the container or service"
+                            .formatted(limitBytes, MemoryBudget.FLAG, needs));
+        }
+        if (wanted == 0) {
+            return 0;
+        }
+        long available = limitBytes > 0 ? limitBytes : HeapSizing.availableBytes();
+        if (wanted > available) {
+            warnings.add(
+                    "--%s %d is above the %s; using %d"
+                            .formatted(
+                                    MemoryBudget.FLAG,
+                                    wanted,
+                                    limitBytes > 0 ? "memory limit" : "host's memory",
+                                    available));
+        }
+        return Math.min(wanted, available);
+    }
+
+    /** As in etcd, a negative value means no quota. Returns 0 for the default. */
+    long quotaBytes() throws StartupException {
+        long wanted = inRange("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
+        return wanted < 0 ? ClusterQuota.NONE : wanted;
     }
 
     int maxClusterVersion() throws StartupException {

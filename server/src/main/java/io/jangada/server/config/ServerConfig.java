@@ -5,7 +5,10 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
+import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.JwtTokens;
+import io.jangada.server.memory.HeapSizing;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +45,9 @@ import java.util.stream.Stream;
  * @param heartbeatMillis the interval between a leader's heartbeats
  * @param electionMillis election timeouts are randomized between this value and twice it
  * @param snapshots when snapshots are taken, and how much log is kept
- * @param quotaBytes the store size at which writes are rejected
+ * @param memoryBudgetBytes the configured {@link MemoryBudget}, or 0 if none is set
+ * @param quotaBytes the quota that this member asks for; see {@link ClusterQuota}
+ * @param isQuotaSet whether a flag sets that quota
  * @param txnOpsMax the maximum number of compares, or of operations in one branch, of a transaction
  * @param requestBytesMax the maximum size of one command in the log
  * @param security the TLS settings for clients and peers
@@ -81,7 +86,9 @@ public record ServerConfig(
         int heartbeatMillis,
         int electionMillis,
         SnapshotPolicy snapshots,
+        long memoryBudgetBytes,
         long quotaBytes,
+        boolean isQuotaSet,
         int txnOpsMax,
         int requestBytesMax,
         SecurityConfig security,
@@ -104,10 +111,7 @@ public record ServerConfig(
     static final String DEFAULT_CLIENT_URL = "http://localhost:2379";
 
     /** The same default as in etcd. */
-    private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
-
-    /** The store lives on the heap, which it shares with everything else. */
-    private static final double QUOTA_HEAP_FRACTION = 0.4;
+    public static final long DEFAULT_QUOTA_BYTES = 2L << 30;
 
     private static final String DEFAULT_CLUSTER = "default=http://localhost:2380";
 
@@ -146,6 +150,7 @@ public record ServerConfig(
         SecurityConfig.Urls all =
                 new SecurityConfig.Urls(
                         listenClients, more, advertiseClients, listenPeers, advertisePeers);
+        long quota = numbers.quotaBytes();
         ServerConfig config =
                 new ServerConfig(
                         name,
@@ -165,7 +170,10 @@ public record ServerConfig(
                         (int) numbers.inRange("heartbeat-interval", 100, 1, ELECTION_MILLIS_MAX),
                         (int) numbers.inRange("election-timeout", 1000, 1, ELECTION_MILLIS_MAX),
                         snapshots(numbers),
-                        quota(numbers, warnings),
+                        numbers.memoryBudgetBytes(
+                                HeapSizing.limitBytes(), HeapSizing.derivedHeapBytes() > 0),
+                        quota == 0 ? DEFAULT_QUOTA_BYTES : quota,
+                        quota != 0,
                         (int) numbers.clamped("max-txn-ops", 128, 1, Integer.MAX_VALUE),
                         numbers.requestBytesMax(Runtime.getRuntime().maxMemory()),
                         SecurityConfig.of(flags, directory, all, warnings),
@@ -331,35 +339,6 @@ public record ServerConfig(
         List<MemberUrl> urls = MemberUrl.parseList(name, flags.text(name, fallback));
         // Templates repeat a URL when the address of the host is the loopback address.
         return name.startsWith("listen-") ? urls.stream().distinct().toList() : urls;
-    }
-
-    /**
-     * Caps the quota at what the heap can hold. Otherwise all members would run out of memory at
-     * the same time.
-     */
-    private static long quota(NumericFlags numbers, List<String> warnings) throws StartupException {
-        String name = "quota-backend-bytes";
-        long wanted = numbers.inRange(name, 0, Long.MIN_VALUE, Long.MAX_VALUE);
-        long maxQuota = maxQuotaForHeap(Runtime.getRuntime().maxMemory());
-        if (wanted > maxQuota) {
-            warnings.add(
-                    "--%s is lowered to %d, which is 40%% of the heap; to raise it, enlarge the heap, for example with JANGADA_JAVA_OPTS=-Xmx8g"
-                            .formatted(name, maxQuota));
-        }
-        return effectiveQuota(wanted, maxQuota);
-    }
-
-    /**
-     * A negative value means no quota in etcd; here it means the largest one that the heap allows.
-     */
-    public static long effectiveQuota(long wanted, long maxQuota) {
-        return wanted < 0
-                ? maxQuota
-                : Math.min(wanted == 0 ? DEFAULT_QUOTA_BYTES : wanted, maxQuota);
-    }
-
-    public static long maxQuotaForHeap(long heapBytes) {
-        return (long) (heapBytes * QUOTA_HEAP_FRACTION);
     }
 
     private static SnapshotPolicy snapshots(NumericFlags numbers) throws StartupException {

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.DurableDatabase;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.node.Chance;
@@ -98,6 +99,9 @@ public record BackupRestorer(
                     bootstrap.initialConfiguration(),
                     ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
                     clusterVersion);
+            if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
+                DurableText.write(absolute.resolve(DataDirectory.RESTORED_FOR_ENGINE), "");
+            }
             DurableText.force(absolute);
             Files.delete(restoring);
             DurableText.force(absolute);

@@ -16,6 +16,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.transport.IncarnationFile;
 
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,9 @@ public record DataDirectory(
 
     /** A marker file that exists while a restore into the directory is unfinished. */
     public static final String RESTORING = "restoring";
+
+    /** A marker file that a restore leaves if the first start loads the store into the engine. */
+    static final String RESTORED_FOR_ENGINE = "restored-for-engine";
 
     /** The file with the incarnation that each peer reported for its data directory. */
     public static final String PEERS = "peers";
@@ -113,13 +117,13 @@ public record DataDirectory(
                                     disk,
                                     expectedIdentity(bootstrap),
                                     ForceNewCluster.of(bootstrap, config),
-                                    Limits.DEFAULT,
+                                    walLimits(),
                                     () -> store.open(disk, false))
                             : Recovery.open(
                                     disk,
                                     expectedIdentity(bootstrap),
                                     bootstrap.isOnlyMember(),
-                                    Limits.DEFAULT,
+                                    walLimits(),
                                     () -> store.open(disk, true));
             disk.endRecovery();
         } catch (StoreDirectory.Refusal refused) {
@@ -149,6 +153,27 @@ public record DataDirectory(
                         current, storage, openPeers(directory), openBootGuard(directory, storage));
             }
         };
+    }
+
+    /** Whether {@code directory} holds a member. */
+    public static boolean hasMember(Path directory) {
+        return Files.exists(directory.resolve(CLUSTER))
+                || Files.exists(directory.resolve(IDENTITY));
+    }
+
+    /** Scales the WAL's queue and cache down to the heap. */
+    private static Limits walLimits() {
+        Limits defaults = Limits.DEFAULT;
+        long share = MemoryBudget.current().heapBytes() / 16;
+        return new Limits(
+                defaults.segmentBytes(),
+                defaults.identifierBytes(),
+                defaults.payloadBytesMax(),
+                Math.min(defaults.queueBytesMax(), share),
+                defaults.batchBytesMax(),
+                Math.min(defaults.recentBytesMax(), share),
+                defaults.fetchesMax(),
+                defaults.chunkBytes());
     }
 
     private static void completeOpen(

@@ -23,7 +23,6 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.direct.UnaryFastPath;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
@@ -98,10 +97,7 @@ public final class ClientFrontend implements AutoCloseable {
             throws StartupException {
         List<Server> servers = new ArrayList<>();
         ClientConnections connections = new ClientConnections();
-        // Counting takes time in every call, so only a member that accepts large requests does it.
-        boolean largeRequests = config.requestBytesMax() > Replica.UNSPLIT_COMMAND_BYTES_MAX;
-        RequestMemoryLimit requestMemory =
-                largeRequests ? RequestMemoryLimit.ofHeap() : RequestMemoryLimit.none();
+        RequestMemoryLimit requestMemory = RequestMemoryLimit.ofHeap();
         SortedMap<String, HttpService> httpServices =
                 plainHttpServices(config.http(), services.gateway(requestMemory), healthEndpoints);
         List<MemberUrl> httpUrls = config.http().urls();
@@ -116,12 +112,10 @@ public final class ClientFrontend implements AutoCloseable {
                 services.grpc(),
                 Services::replacePlaceholders,
                 grpc ->
-                        largeRequests
-                                ? requestMemory.decorate(
-                                        grpc,
-                                        bufferedBytesMax(config),
-                                        EtcdError.TOO_MANY_REQUESTS.exception())
-                                : grpc,
+                        requestMemory.decorate(
+                                grpc,
+                                bufferedBytesMax(config),
+                                EtcdError.TOO_MANY_REQUESTS.exception()),
                 admission::decorate,
                 new UnaryFastPath(services.kvService(), admission)::decorate,
                 ClientFrontend::requireHttp2,

@@ -25,7 +25,8 @@ public final class LogWriter {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String OUT_OF_MEMORY =
-            "fatal: out of memory; give the JVM a larger heap (-Xmx) and restart the member";
+            "fatal: out of memory; raise --memory-budget-bytes, or an explicit -Xmx, and restart"
+                    + " the member";
 
     private final List<OutputStream> outputs;
     private final boolean json;

@@ -4,9 +4,9 @@ import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.LatencyListener;
 import io.jangada.node.Node;
-import io.jangada.node.Outcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
@@ -35,6 +35,7 @@ import io.jangada.server.etcd.maintenance.BackupSettings;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
@@ -46,6 +47,7 @@ import io.jangada.server.etcd.state.Version;
 import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.http.ClientFrontend;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
@@ -97,6 +99,7 @@ public final class MemberServer implements AutoCloseable {
     private final AuthTokens tokens;
     private final AutoCompaction compaction;
     private final ClusterVersionLog versionLog;
+    private final AttributePublisher publisher;
     private final ClientFrontend frontend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -114,6 +117,7 @@ public final class MemberServer implements AutoCloseable {
             AuthTokens tokens,
             AutoCompaction compaction,
             ClusterVersionLog versionLog,
+            AttributePublisher publisher,
             ClientFrontend frontend) {
         this.config = config;
         this.store = store;
@@ -127,6 +131,7 @@ public final class MemberServer implements AutoCloseable {
         this.tokens = tokens;
         this.compaction = compaction;
         this.versionLog = versionLog;
+        this.publisher = publisher;
         this.frontend = frontend;
     }
 
@@ -164,20 +169,31 @@ public final class MemberServer implements AutoCloseable {
         ServerCounters counters = new ServerCounters();
         Manifest snapshot = data.storage().snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());
-        StoreEventLog events = events(config, data.storage(), database, attributes);
+        ClusterQuota quota =
+                new ClusterQuota(
+                        data.bootstrap().memberId(),
+                        config.quotaBytes(),
+                        attributes,
+                        database::store,
+                        MemberHeap::inMemoryStoreHeapBytes);
+        StoreEventLog events = events(quota, data.storage(), database, attributes);
         ServerStateMachine machine =
                 machine(database, attributes, tokens, counters, watchDispatcher, events);
+        machine.beforeRestoreIntoMemory(
+                () -> MemberHeap.grow("it has received a snapshot of cluster version 1"));
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), data.bootstrap(), stop);
+        StartSummary.log(config, data.storage(), quota.ownBytes());
         Node<Result> node =
                 node(config, nodeConfig, data, machine, timed, removalMarker, attributes);
+        quota.readMembersFrom(node::members);
         events.readTermFrom(() -> node.status().currentTerm());
         MemberView memberView =
                 new MemberView(node::members, attributes, data.bootstrap().addresses());
         BiPredicate<ServerId, Long> connected = PeerTransports.connectedSince(transport);
         long clusterId = data.storage().identity().clusterId();
         Replica replica =
-                replica(config, node, database, memberView, connected, counters, clusterId);
+                replica(config, quota, node, database, memberView, connected, counters, clusterId);
         MemberChangeValidator rules =
                 new MemberChangeValidator(
                         memberView,
@@ -217,6 +233,7 @@ public final class MemberServer implements AutoCloseable {
                     tokens,
                     new AutoCompaction(replica, config.compaction()),
                     new ClusterVersionLog(node, attributes, config.maxClusterVersion()),
+                    new AttributePublisher(config, replica, attributes, quota),
                     frontend);
         } catch (StartupException refused) {
             watchDispatcher.close();
@@ -227,7 +244,7 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static StoreEventLog events(
-            ServerConfig config,
+            ClusterQuota quota,
             Opening.Recovered storage,
             DurableDatabase database,
             MemberAttributes attributes) {
@@ -235,7 +252,7 @@ public final class MemberServer implements AutoCloseable {
                 database::store,
                 attributes,
                 storage.identity().memberId(),
-                config.quotaBytes(),
+                quota::effectiveBytes,
                 storage.log().last(),
                 storage.hardState().currentTerm());
     }
@@ -285,6 +302,7 @@ public final class MemberServer implements AutoCloseable {
 
     private static Replica replica(
             ServerConfig config,
+            ClusterQuota quota,
             Node<Result> node,
             DurableDatabase database,
             MemberView memberView,
@@ -295,9 +313,9 @@ public final class MemberServer implements AutoCloseable {
                 node,
                 database::store,
                 memberView,
-                command -> Commands.encode(command, config.quotaBytes()),
+                command -> Commands.encode(command, quota.effectiveBytes()),
                 new Replica.ReplicaSettings(
-                        config.quotaBytes(),
+                        quota::effectiveBytes,
                         config.requestBytesMax(),
                         config.readMode(),
                         config.maxClusterVersion()),
@@ -309,8 +327,10 @@ public final class MemberServer implements AutoCloseable {
     private static io.jangada.node.Config nodeConfig(
             ServerConfig config, ClusterBootstrap bootstrap, MemberAttributes attributes) {
         Settings core = Settings.of(config.heartbeatMillis(), config.electionMillis());
-        return io.jangada.node.Config.of(
-                        bootstrap.memberId(), bootstrap.initialConfiguration(), core)
+        io.jangada.node.Config defaults =
+                io.jangada.node.Config.of(
+                        bootstrap.memberId(), bootstrap.initialConfiguration(), core);
+        return NodeLimits.fit(defaults, MemoryBudget.current().heapBytes())
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);
@@ -326,7 +346,6 @@ public final class MemberServer implements AutoCloseable {
             MemberAttributes attributes)
             throws StartupException {
         Opening.Recovered storage = data.storage();
-        StartSummary.log(config, storage);
         try {
             return Node.start(
                     nodeConfig,
@@ -421,11 +440,10 @@ public final class MemberServer implements AutoCloseable {
 
     /** Like {@link #awaitReady()}, and passes each "not ready" log line to {@code progress}. */
     public boolean awaitReady(Consumer<String> progress) {
-        List<String> clientUrls = MemberUrl.texts(config.advertiseClientUrls());
         long lastLogNanos = System.nanoTime();
         while (!closing.get()) {
-            if (tryLinearizableRead()
-                    && (isPublished(clientUrls) || publishAttributes(clientUrls))) {
+            if (tryLinearizableRead() && publisher.publish()) {
+                publisher.start();
                 versionLog.start();
                 tokens.markCaughtUp();
                 health.setServing(true);
@@ -454,18 +472,6 @@ public final class MemberServer implements AutoCloseable {
         return read.join() instanceof ReadOutcome.Ready;
     }
 
-    private boolean isPublished(List<String> clientUrls) {
-        return replica.memberView()
-                .hasPublished(replica.self(), config.leaderPriority(), config.name(), clientUrls);
-    }
-
-    private boolean publishAttributes(List<String> clientUrls) {
-        CompletableFuture<Outcome<Result>> outcome = new CompletableFuture<>();
-        replica.publishAttributes(
-                config.leaderPriority(), config.name(), clientUrls, outcome::complete);
-        return outcome.join() instanceof Outcome.Applied;
-    }
-
     /** Whether the configuration has a voter besides this member. */
     boolean hasOtherVoters() {
         return node.members().voters().stream().anyMatch(voter -> !voter.equals(replica.self()));
@@ -478,6 +484,16 @@ public final class MemberServer implements AutoCloseable {
     /** Says which corrupt store a peer's snapshot must replace; null if the member awaits none. */
     @Nullable String describeAwaitedStore() {
         return snapshotLost ? store.describeSetAside() : null;
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    /** Whether a member's release or flag keeps the cluster version from rising above 1. */
+    boolean isVersionHeld() {
+        return node.memberVersions().values().stream()
+                .anyMatch(support -> support.allowed() == ClusterVersion.INITIAL);
     }
 
     /** The bound addresses of the client URLs, in the order in which they were bound. */
@@ -502,6 +518,7 @@ public final class MemberServer implements AutoCloseable {
         leaseRenewals.close();
         compaction.close();
         versionLog.close();
+        publisher.close();
         try (node) {
             frontend.close();
             store.prepareClose();

@@ -181,6 +181,10 @@ public final class MemberSupervisor implements AutoCloseable {
         }
     }
 
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
     /** Stops the member for good; see {@link MemberServer#close}. Any thread may call this. */
     @Override
     public void close() {

@@ -4,6 +4,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.log.OsErrorAdvice;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +88,7 @@ public final class ProcessTerminator implements Stop {
             return "; " + known + "; then restart the member";
         }
         if (root instanceof OutOfMemoryError) {
-            return "; give the JVM a larger heap (-Xmx) and restart the member";
+            return "; " + MemoryBudget.current().advice() + " and restart the member";
         }
         if (root instanceof IOException || cause instanceof EngineException) {
             return "; check the disk and run \"jangada verify\" on the data directory before you"

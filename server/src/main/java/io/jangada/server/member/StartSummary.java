@@ -5,6 +5,7 @@ import io.jangada.node.storage.Opening;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.state.Version;
+import io.jangada.server.memory.MemoryBudget;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -15,7 +16,7 @@ final class StartSummary {
 
     private StartSummary() {}
 
-    static void log(ServerConfig config, Opening.Recovered storage) {
+    static void log(ServerConfig config, Opening.Recovered storage, long quotaBytes) {
         Manifest snapshot = storage.snapshot();
         List<String> fields =
                 List.of(
@@ -30,8 +31,9 @@ final class StartSummary {
                         "advertise-client-urls=" + urls(config.advertiseClientUrls()),
                         "listen-peer-urls=" + urls(config.listenPeerUrls()),
                         "advertise-peer-urls=" + urls(config.advertisePeerUrls()),
+                        "memory-budget-bytes=" + MemoryBudget.current().totalBytes(),
                         "max-heap-bytes=" + Runtime.getRuntime().maxMemory(),
-                        "quota-bytes=" + config.quotaBytes(),
+                        "quota-bytes=" + quotaBytes,
                         "term=" + storage.hardState().currentTerm(),
                         "snapshot-index=" + (snapshot == null ? 0 : snapshot.index()),
                         "recovered-index=" + storage.log().last());

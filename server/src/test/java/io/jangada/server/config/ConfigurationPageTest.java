@@ -31,7 +31,12 @@ final class ConfigurationPageTest {
 
     /** Flags whose documented default is a description and not a value. */
     private static final Set<String> DESCRIBED_DEFAULTS =
-            Set.of("data-dir", "initial-cluster", "cipher-suites", "peer-client-cert-file");
+            Set.of(
+                    "memory-budget-bytes",
+                    "data-dir",
+                    "initial-cluster",
+                    "cipher-suites",
+                    "peer-client-cert-file");
 
     @Test
     void pageMatchesTheFlags() throws IOException {
@@ -61,10 +66,9 @@ final class ConfigurationPageTest {
             }
         }
 
-        // An explicit quota causes a warning on a small heap.
         assertThat(ConfigLoader.load(Flags.read(arguments, Map.of())))
                 .usingRecursiveComparison()
-                .ignoringFields("warnings")
+                .ignoringFields("isQuotaSet")
                 .isEqualTo(ConfigLoader.load(Flags.read(List.of(), Map.of())));
     }
 

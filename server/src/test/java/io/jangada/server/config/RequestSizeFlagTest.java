@@ -2,6 +2,8 @@ package io.jangada.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.MemoryBudget;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -21,6 +23,8 @@ final class RequestSizeFlagTest {
     void honoursWhatTheHeapCanServe() throws StartupException {
         assertThat(limit("33554432", 640)).isEqualTo(32 << 20);
         assertThat(limit("67108864", 1280)).isEqualTo(64 << 20);
+        assertThat(limit("10485760", MemoryBudget.heapShare(MemoryBudget.DEFAULT_BYTES) >> 20))
+                .isEqualTo(10 << 20);
         assertThat(limit("4000000", 32)).isEqualTo(4_000_000);
         assertThat(warnings).isEmpty();
     }
@@ -37,6 +41,10 @@ final class RequestSizeFlagTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains("needs a heap of 640 MiB", "has 320 MiB; using 16777216", "-Xmx640m");
+                .contains(
+                        "needs a heap of 640 MiB",
+                        "has 320 MiB; using 16777216",
+                        "-Xmx640m",
+                        "--memory-budget-bytes=" + (1344 << 20));
     }
 }

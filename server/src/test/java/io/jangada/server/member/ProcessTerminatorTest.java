@@ -44,10 +44,11 @@ final class ProcessTerminatorTest {
     }
 
     @Test
-    void outOfMemoryNamesTheHeapOption() {
+    void outOfMemoryNamesTheSetting() {
         assertThat(
                         ProcessTerminator.explain(
                                 "out of memory", new OutOfMemoryError("Java heap space")))
-                .startsWith("out of memory: Java heap space; give the JVM a larger heap (-Xmx)");
+                .startsWith("out of memory: Java heap space; ")
+                .contains("--memory-budget-bytes");
     }
 }

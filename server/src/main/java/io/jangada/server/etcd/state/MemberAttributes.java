@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The attributes (name, leader priority, client URLs) that members have published. Membership and
- * peer URLs are in the Raft configuration instead. The apply thread writes and any thread reads:
- * each change replaces an immutable map.
+ * The attributes (name, leader priority, client URLs, quota) that members have published.
+ * Membership and peer URLs are in the Raft configuration instead. The apply thread writes and any
+ * thread reads: each change replaces an immutable map.
  */
 public final class MemberAttributes {
     /** The most members whose attributes are kept. A cluster has fewer. */
@@ -31,6 +31,11 @@ public final class MemberAttributes {
     /** Returns the member's attributes, or null if there are none. */
     @Nullable PublishAttributes get(ServerId member) {
         return published.get(member);
+    }
+
+    /** Returns the table, which is the same object until a member publishes. */
+    Map<ServerId, PublishAttributes> all() {
+        return published;
     }
 
     /** Returns the member's name, or an empty string if it has not published one. */
@@ -59,7 +64,8 @@ public final class MemberAttributes {
                             attributes.member(),
                             before.priority(),
                             before.name(),
-                            attributes.clientUrls()));
+                            attributes.clientUrls(),
+                            attributes.quotaBytes()));
         } else {
             next.put(attributes.member(), attributes);
         }

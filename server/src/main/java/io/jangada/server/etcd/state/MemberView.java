@@ -105,8 +105,10 @@ public final class MemberView {
     }
 
     /** Returns whether these are the attributes that member {@code id} published last. */
-    public boolean hasPublished(ServerId id, int priority, String name, List<String> clientUrls) {
-        return new PublishAttributes(id, priority, name, clientUrls).equals(attributes.get(id));
+    public boolean hasPublished(
+            ServerId id, int priority, String name, List<String> clientUrls, long quotaBytes) {
+        return new PublishAttributes(id, priority, name, clientUrls, quotaBytes)
+                .equals(attributes.get(id));
     }
 
     /**

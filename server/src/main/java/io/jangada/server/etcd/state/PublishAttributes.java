@@ -8,28 +8,39 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log command with which a member publishes its name, leader priority and client URLs. Its
- * first byte tells it from the store's commands.
+ * The log command with which a member publishes its name, leader priority, client URLs and quota.
+ * Its first byte tells it from the store's commands.
  *
  * <p>Format: {@code 0xA2}, the member ID (8 bytes, big-endian), the priority (4 bytes), then the
  * name and each URL in UTF-8, each after its length (4 bytes). Entries written by version 0.2.0
- * start with {@code 0xA1} and have neither priority nor name.
+ * start with {@code 0xA1} and have neither priority nor name. From cluster version 2 on, the tag is
+ * {@code 0xA6}, and the quota (8 bytes) follows the priority.
  *
  * @param priority members with the highest priority are preferred as leader
  * @param name empty if the command carries no name
+ * @param quotaBytes 0 if the command carries no quota
  */
-record PublishAttributes(ServerId member, int priority, String name, List<String> clientUrls) {
-    /** No store command starts with either of these bytes. */
+record PublishAttributes(
+        ServerId member, int priority, String name, List<String> clientUrls, long quotaBytes) {
+    /** No store command starts with any of these bytes. */
     private static final byte TAG_WITHOUT_NAME = (byte) 0xA1;
 
     private static final byte TAG = (byte) 0xA2;
+    private static final byte TAG_WITH_QUOTA = (byte) 0xA6;
 
     PublishAttributes {
         clientUrls = List.copyOf(clientUrls);
     }
 
+    PublishAttributes(ServerId member, int priority, String name, List<String> clientUrls) {
+        this(member, priority, name, clientUrls, 0);
+    }
+
     static boolean matches(Bytes command) {
-        return !command.isEmpty() && (command.at(0) == TAG_WITHOUT_NAME || command.at(0) == TAG);
+        return !command.isEmpty()
+                && (command.at(0) == TAG_WITHOUT_NAME
+                        || command.at(0) == TAG
+                        || command.at(0) == TAG_WITH_QUOTA);
     }
 
     Bytes encode() {
@@ -37,8 +48,14 @@ record PublishAttributes(ServerId member, int priority, String name, List<String
         texts.add(Bytes.utf8(name));
         clientUrls.forEach(url -> texts.add(Bytes.utf8(url)));
         int size = texts.stream().mapToInt(text -> Integer.BYTES + text.size()).sum();
-        ByteBuffer buffer = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + size);
-        buffer.put(TAG).putLong(member.value()).putInt(priority);
+        boolean hasQuota = quotaBytes > 0;
+        ByteBuffer buffer =
+                ByteBuffer.allocate(
+                        1 + Long.BYTES + Integer.BYTES + (hasQuota ? Long.BYTES : 0) + size);
+        buffer.put(hasQuota ? TAG_WITH_QUOTA : TAG).putLong(member.value()).putInt(priority);
+        if (hasQuota) {
+            buffer.putLong(quotaBytes);
+        }
         for (Bytes text : texts) {
             buffer.putInt(text.size());
             text.writeTo(buffer);
@@ -49,15 +66,17 @@ record PublishAttributes(ServerId member, int priority, String name, List<String
     /** Decodes the output of {@link #encode}. Any other input throws, which stops the member. */
     static PublishAttributes decode(Bytes command) {
         ByteBuffer buffer = command.buffer();
-        boolean named = buffer.get() == TAG;
+        byte tag = buffer.get();
+        boolean named = tag != TAG_WITHOUT_NAME;
         ServerId member = new ServerId(buffer.getLong());
         int priority = named ? buffer.getInt() : 0;
+        long quotaBytes = tag == TAG_WITH_QUOTA ? buffer.getLong() : 0;
         String name = named ? readString(buffer) : "";
         List<String> urls = new ArrayList<>();
         while (buffer.hasRemaining()) {
             urls.add(readString(buffer));
         }
-        return new PublishAttributes(member, priority, name, urls);
+        return new PublishAttributes(member, priority, name, urls, quotaBytes);
     }
 
     private static String readString(ByteBuffer buffer) {

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -65,13 +66,14 @@ public final class Replica {
     /**
      * This member's settings in addition to those of its {@link Node}.
      *
-     * @param quotaBytes the storage quota; beyond it, commands that grow the store are rejected
+     * @param quotaBytes supplies the storage quota; beyond it, commands that grow the store are
+     *     rejected
      * @param commandBytesMax the largest encoded command
      * @param reads how linearizable reads are confirmed
      * @param maxClusterVersion the highest cluster version that this member allows
      */
     public record ReplicaSettings(
-            long quotaBytes, int commandBytesMax, ReadMode reads, int maxClusterVersion) {}
+            LongSupplier quotaBytes, int commandBytesMax, ReadMode reads, int maxClusterVersion) {}
 
     /**
      * @param store supplies the current store, which is replaced when the node restores a snapshot
@@ -192,10 +194,17 @@ public final class Replica {
         CompletableFuture<?> _ = node.snapshot().thenAccept(callback);
     }
 
-    /** Publishes this member's leader priority, name and client URLs through the log. */
+    /**
+     * Publishes this member's leader priority, name, client URLs and quota (0 for none) through the
+     * log.
+     */
     public void publishAttributes(
-            int priority, String name, List<String> urls, Consumer<Outcome<Result>> callback) {
-        propose(new PublishAttributes(self, priority, name, urls).encode(), callback);
+            int priority,
+            String name,
+            List<String> urls,
+            long quotaBytes,
+            Consumer<Outcome<Result>> callback) {
+        propose(new PublishAttributes(self, priority, name, urls, quotaBytes).encode(), callback);
     }
 
     /** Transfers leadership to {@code to}, or to the most up-to-date member if that is null. */
@@ -283,7 +292,7 @@ public final class Replica {
      */
     public boolean isFull() {
         StorageEngine engine = store().engine();
-        return isOverQuota(store(), settings.quotaBytes)
+        return isOverQuota(store(), quotaBytes())
                 || node.isDiskFull()
                 || (engine != null && engine.isDiskFull());
     }
@@ -307,7 +316,7 @@ public final class Replica {
     }
 
     public long quotaBytes() {
-        return settings.quotaBytes();
+        return settings.quotaBytes().getAsLong();
     }
 
     /**

@@ -35,6 +35,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final Runnable onBatchApplied;
     private final LongSupplier lingerNanos;
     private final ApplyListener listener;
+    private volatile Runnable beforeRestoreIntoMemory = () -> {};
 
     /** Observes what is applied, on the apply thread. It must not change replicated state. */
     public interface ApplyListener {
@@ -287,7 +288,18 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public Loader restorer(int clusterVersion) {
+        if (clusterVersion < DurableDatabase.ENGINE_CLUSTER_VERSION) {
+            beforeRestoreIntoMemory.run();
+        }
         return restorer(database.restorer(clusterVersion));
+    }
+
+    /**
+     * Runs {@code action} on the apply thread before each restore that loads the store onto the
+     * heap.
+     */
+    public void beforeRestoreIntoMemory(Runnable action) {
+        beforeRestoreIntoMemory = action;
     }
 
     private Loader restorer(Loader store) {

@@ -17,7 +17,7 @@ public final class StoreEventLog implements ServerStateMachine.ApplyListener {
 
     private final Supplier<Store> store;
     private final Supplier<String> self;
-    private final long quotaBytes;
+    private final LongSupplier quotaBytes;
     private final long recoveredIndex;
     private volatile LongSupplier term;
     private boolean alarm;
@@ -30,7 +30,7 @@ public final class StoreEventLog implements ServerStateMachine.ApplyListener {
             Supplier<Store> store,
             MemberAttributes attributes,
             ServerId self,
-            long quotaBytes,
+            LongSupplier quotaBytes,
             long recoveredIndex,
             long recoveredTerm) {
         this.store = store;
@@ -74,16 +74,17 @@ public final class StoreEventLog implements ServerStateMachine.ApplyListener {
     /** An alarm that is still raised when the replay ends is logged once. */
     private void checkAlarm(long index) {
         Store current = store.get();
-        boolean raised = Replica.isOverQuota(current, quotaBytes);
+        long quota = quotaBytes.getAsLong();
+        boolean raised = Replica.isOverQuota(current, quota);
         if (raised == alarm || index < recoveredIndex) {
             return;
         }
         alarm = raised;
-        String usage = ": the store uses " + current.bytes() + " of " + quotaBytes + " bytes";
+        String usage = ": the store uses " + current.bytes() + " of " + quota + " bytes";
         if (raised) {
             String nextStep =
                     " and refuses writes; delete keys and compact the history, or raise"
-                            + " --quota-backend-bytes";
+                            + " --quota-backend-bytes on every member";
             log(Level.WARNING, "raised alarm NOSPACE", index, usage + nextStep);
         } else {
             log(Level.INFO, "cleared alarm NOSPACE", index, usage);

@@ -1,0 +1,207 @@
+package io.jangada.server.member;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.memory.HeapSizing;
+import io.jangada.server.memory.JvmRestart;
+import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryBudget.HeapSource;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Gives a member's process the heap that its store needs: the budget's share for a store on disk,
+ * and the larger heap of release 0.4.0 for a store in memory. A JVM cannot change its maximum heap,
+ * so the process is replaced if it has the wrong one.
+ */
+public final class MemberHeap {
+    private static final System.Logger LOG = System.getLogger(MemberHeap.class.getName());
+
+    /** Short enough that a store cannot fill the rest of the heap between two checks. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long SHRINK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int BACKOFF_DOUBLINGS_MAX = 5;
+
+    /** The share of the budget's heap at which a store in memory gets the larger heap. */
+    private static final double STORE_SHARE_MAX = 0.3;
+
+    /** Set while the process has the budget's heap, and may turn out to need the larger one. */
+    private static volatile @Nullable MemberHeap growable;
+
+    private final ServerConfig config;
+    private final long budgetBytes;
+    private final List<String> warnings = new ArrayList<>();
+    private volatile BooleanSupplier isStopping = () -> false;
+
+    private MemberHeap(ServerConfig config) {
+        this.config = config;
+        this.budgetBytes =
+                MemoryBudget.totalBytes(config.memoryBudgetBytes(), HeapSizing.limitBytes());
+    }
+
+    /**
+     * Installs the process's {@link MemoryBudget}, or replaces the process and does not return.
+     * Call it before anything is logged or opened.
+     *
+     * @param canRestart whether a second JVM could read the same configuration
+     */
+    public static MemberHeap prepare(ServerConfig config, boolean canRestart) {
+        MemberHeap heap = new MemberHeap(config);
+        heap.install(
+                HeapSizing.derivedHeapBytes() == 0 ? HeapSource.OPTIONS : heap.fit(canRestart));
+        heap.warnings.addAll(MemoryBudget.current().warnings());
+        if (MemoryBudget.current().heapSource() == HeapSource.BUDGET
+                && !StoreDirectory.isOnDisk(config.dataDir())) {
+            growable = heap;
+        }
+        return heap;
+    }
+
+    private HeapSource fit(boolean canRestart) {
+        long share = MemoryBudget.heapShare(budgetBytes);
+        long needed = startsInMemory() ? HeapSizing.inMemoryStoreHeapBytes(budgetBytes) : share;
+        if (needed != HeapSizing.derivedHeapBytes()) {
+            String obstacle = canRestart ? restart(needed) : "its settings come from a pipe";
+            warnings.add(describeFailure(needed, obstacle));
+            return HeapSource.OPTIONS;
+        }
+        if (!canRestart) {
+            return HeapSource.OPTIONS;
+        }
+        return needed == share ? HeapSource.BUDGET : HeapSource.IN_MEMORY_STORE;
+    }
+
+    /** A new member is expected to reach cluster version 2 with little data. */
+    private boolean startsInMemory() {
+        return DataDirectory.hasMember(config.dataDir())
+                ? !StoreDirectory.isOnDisk(config.dataDir())
+                : config.maxClusterVersion() == ClusterVersion.INITIAL;
+    }
+
+    private void install(HeapSource source) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        MemoryBudget.of(config.memoryBudgetBytes(), HeapSizing.limitBytes(), heapBytes, source)
+                .install();
+    }
+
+    /** Returns only if the process cannot be replaced, and then says why. */
+    private String restart(long heapBytes) {
+        try {
+            JvmRestart.withHeap(budgetBytes, heapBytes);
+            throw new IllegalStateException("the process was not replaced");
+        } catch (IOException failure) {
+            return ExceptionMessages.describe(failure);
+        }
+    }
+
+    private static String describeFailure(long heapBytes, String obstacle) {
+        return ("the member needs a heap of %d MiB, but cannot restart its JVM: %s; start it with"
+                        + " JANGADA_JAVA_OPTS=-Xmx%1$dm")
+                .formatted(heapBytes >> 20, obstacle);
+    }
+
+    /** What {@link #prepare} has to log. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Returns the largest heap that a store in memory has, or will be given, in this process. */
+    static long inMemoryStoreHeapBytes() {
+        MemoryBudget budget = MemoryBudget.current();
+        return budget.heapSource() == HeapSource.BUDGET
+                ? HeapSizing.inMemoryStoreHeapBytes(budget.totalBytes())
+                : budget.heapBytes();
+    }
+
+    /** From now on, enlarges the heap if the store stays in memory, and shrinks it afterwards. */
+    public void supervise(MemberSupervisor supervisor) {
+        isStopping = supervisor::isClosed;
+        Thread.Builder thread = Thread.ofPlatform().daemon().name("jangada-heap");
+        if (MemoryBudget.current().heapSource() == HeapSource.IN_MEMORY_STORE) {
+            thread.start(() -> shrinkAfterConversion(supervisor));
+        } else if (growable != null) {
+            thread.start(() -> growIfNeeded(supervisor));
+        }
+    }
+
+    private static boolean isOnDisk(MemberSupervisor supervisor) {
+        return supervisor.member().replica().store().isOnDisk();
+    }
+
+    private static void growIfNeeded(MemberSupervisor supervisor) {
+        while (growable != null && !supervisor.isClosed() && !isOnDisk(supervisor)) {
+            String reason = reasonToGrow(supervisor.member());
+            if (reason != null) {
+                grow(reason);
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        growable = null;
+    }
+
+    /** Restarts the JVM with the heap for a store in memory. Returns if it has that, or cannot. */
+    static synchronized void grow(String reason) {
+        MemberHeap heap = growable;
+        growable = null;
+        if (heap == null || heap.isStopping.getAsBoolean()) {
+            return;
+        }
+        long larger = inMemoryStoreHeapBytes();
+        if (larger > HeapSizing.derivedHeapBytes()) {
+            LOG.log(
+                    Level.INFO,
+                    "restarting with a heap of %d MiB for a store in memory, because %s"
+                            .formatted(larger >> 20, reason));
+            Logging.flush();
+            LOG.log(Level.WARNING, describeFailure(larger, heap.restart(larger)));
+            heap.install(HeapSource.OPTIONS);
+        }
+    }
+
+    private static @Nullable String reasonToGrow(MemberServer member) {
+        Replica replica = member.replica();
+        if (replica.clusterVersion() == ClusterVersion.INITIAL && member.isVersionHeld()) {
+            return "another member keeps the cluster version at 1";
+        }
+        long bytes = replica.store().bytes();
+        return bytes > STORE_SHARE_MAX * MemoryBudget.current().heapBytes()
+                        && !replica.store().isOnDisk()
+                ? "the store has grown to " + bytes + " bytes and is not on disk yet"
+                : null;
+    }
+
+    /** G1 returns memory only at the end of a marking cycle, and grows again under load. */
+    private void shrinkAfterConversion(MemberSupervisor supervisor) {
+        long share = MemoryBudget.heapShare(budgetBytes);
+        while (!isOnDisk(supervisor) && !supervisor.isClosed()) {
+            LockSupport.parkNanos(SHRINK_INTERVAL_NANOS);
+        }
+        HeapSizing.keepHeapTight();
+        long fruitless = 0;
+        while (!supervisor.isClosed()) {
+            long before = Runtime.getRuntime().totalMemory();
+            long waitNanos = SHRINK_INTERVAL_NANOS;
+            if (before > share + share / 4) {
+                System.gc();
+                // What is left is in use, for example by a backup of the old store.
+                fruitless = Runtime.getRuntime().totalMemory() < before ? 0 : fruitless + 1;
+                waitNanos <<= Math.min(fruitless, BACKOFF_DOUBLINGS_MAX);
+            }
+            LockSupport.parkNanos(waitNanos);
+        }
+    }
+}
