@@ -1,6 +1,10 @@
 package io.jangada.server.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -10,9 +14,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A member whose disk fails once under load stops at once, with one line that gives the reason. The
@@ -27,6 +36,7 @@ final class FailingDiskIT {
 
     private static final Duration PROGRESS_TIMEOUT = Await.TIMEOUT;
     private static final int PUTS = 20;
+    private static final int VALUES = 20;
 
     @RegisterExtension
     static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.FLAGS);
@@ -85,6 +95,37 @@ final class FailingDiskIT {
             CLUSTER.start(victim);
             running.check();
         }
+    }
+
+    @Test
+    void stopsWhenReadOfTheStoreFails() throws IOException {
+        int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
+        RandomValues.write(CLUSTER.client(), VALUES);
+        RandomValues.check(CLUSTER.client(victim), VALUES);
+        CLUSTER.member(victim).signal("TERM"); // flushes the values, and empties the caches
+        assertThat(CLUSTER.member(victim).awaitExit()).isZero();
+        CLUSTER.start(victim);
+        CLUSTER.awaitServing(victim);
+
+        List<String> arguments = new ArrayList<>(List.of("-f", "-ttt", "-e", "trace=pread64"));
+        arguments.addAll(List.of("-e", "inject=pread64:error=EIO"));
+        arguments.addAll(List.of("-p", Long.toString(CLUSTER.member(victim).pid())));
+        try (Stream<Path> files = Files.walk(CLUSTER.data(victim).resolve("store"))) {
+            files.map(Path::toString)
+                    .filter(file -> file.endsWith(".sst"))
+                    .forEach(file -> arguments.addAll(List.of("-P", file)));
+        }
+        Strace strace =
+                Strace.attach(
+                        CLUSTER.directory().resolve("reads"), arguments.toArray(String[]::new));
+        Client client = CLUSTER.client(victim).withTimeout(Duration.ofSeconds(2));
+        assertThatThrownBy(() -> RandomValues.check(client, VALUES))
+                .isInstanceOf(CallException.class);
+        assertStopsWith(victim, strace, storeFailure(victim, "[0-9]+\\.sst"));
+
+        CLUSTER.start(victim);
+        CLUSTER.awaitServing(victim);
+        RandomValues.check(CLUSTER.client(victim), VALUES);
     }
 
     private static String storeFailure(int member, String file) {
