@@ -47,8 +47,9 @@ final class MemoryTables {
                         Math.toIntExact(bytes + (long) Table.values().length * Integer.BYTES));
         for (Table table : Table.values()) {
             all.putInt(of(table).size());
-            of(table).forEach((key, value) ->
-                    all.putInt(key.length).put(key).putInt(value.length).put(value));
+            of(table)
+                    .forEach((key, value) ->
+                            all.putInt(key.length).put(key).putInt(value.length).put(value));
         }
         return new Checkpoint() {
             @Override
