@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -111,7 +112,10 @@ final class DiskSpace {
             return;
         }
         try (FileChannel reserve =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+                FileChannel.open(
+                        file,
+                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                        EngineFiles.ownerOnlyFile(root))) {
             ByteBuffer zeros = ByteBuffer.allocate(256 << 10);
             while (reserve.size() < RESERVE_BYTES) {
                 reserve.write(zeros.clear());

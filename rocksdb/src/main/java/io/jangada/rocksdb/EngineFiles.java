@@ -102,6 +102,15 @@ final class EngineFiles {
 
     /** RocksDB's files are readable by everyone, so their directories must keep others out. */
     private FileAttribute<?>[] ownerOnly() throws IOException {
+        return permissions(root, "rwx------");
+    }
+
+    /** Returns the attributes for a new file under {@code root} that only its owner may use. */
+    static FileAttribute<?>[] ownerOnlyFile(Path root) throws IOException {
+        return permissions(root, "rw-------");
+    }
+
+    private static FileAttribute<?>[] permissions(Path root, String mode) throws IOException {
         Path existing = root.toAbsolutePath();
         while (Files.notExists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
@@ -110,7 +119,7 @@ final class EngineFiles {
             return new FileAttribute<?>[0];
         }
         return new FileAttribute<?>[] {
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
         };
     }
 
@@ -135,7 +144,7 @@ final class EngineFiles {
 
     private void deactivate(Path engine) throws IOException {
         if (Files.notExists(marker(engine))) {
-            Files.createFile(marker(engine));
+            Files.createFile(marker(engine), ownerOnlyFile(root));
         }
         fsync(root);
     }

@@ -110,7 +110,9 @@ final class StalledReadersTest {
     }
 
     private static double reserved() throws Exception {
-        return MetricsScrape.of(member).value(MEMORY);
+        MetricsScrape scrape = MetricsScrape.of(member);
+        assertThat(scrape.value("jangada_response_memory_max_bytes")).isPositive();
+        return scrape.value(MEMORY);
     }
 
     /**
