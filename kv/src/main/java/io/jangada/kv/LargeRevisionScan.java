@@ -2,7 +2,6 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +14,7 @@ import java.util.SequencedMap;
  * revision pinned. Used by the dispatching thread.
  */
 final class LargeRevisionScan {
-    private final WeakReference<Store> store;
+    private final Object storeIdentity;
     private final long revision;
     private final WatcherIndex watchers;
     private final EventCursor cursor;
@@ -23,7 +22,7 @@ final class LargeRevisionScan {
     private boolean complete;
 
     LargeRevisionScan(Store store, long revision, WatcherIndex watchers) {
-        this.store = new WeakReference<>(store);
+        this.storeIdentity = store.identity();
         this.revision = revision;
         this.watchers = watchers;
         this.cursor = store.changes(revision);
@@ -55,7 +54,9 @@ final class LargeRevisionScan {
         EventCursor.Mark first = old == null ? cursor.mark() : old.first();
         long changes = cursor.index() - first.index() + 1;
         locations.put(
-                group, new EventLocation(store, first, changes, old == null ? 1 : old.count() + 1));
+                group,
+                new EventLocation(
+                        storeIdentity, first, changes, old == null ? 1 : old.count() + 1));
     }
 
     /** Returns the location of a group's events; null if it has none. */

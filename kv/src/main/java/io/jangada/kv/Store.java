@@ -36,6 +36,7 @@ public final class Store {
     private final RevisionWriter writer;
     private final QuotaAlarm quotaAlarm;
     private final long compactedBytesAtStart;
+    private final Object identity = new Object();
 
     /** Makes versions visible: the writer writes it last, and every reader reads it first. */
     private volatile long published;
@@ -536,6 +537,11 @@ public final class Store {
     @Deprecated
     public Image image() {
         return snapshot();
+    }
+
+    /** Stands for this store where a reference would keep it in memory after it is replaced. */
+    Object identity() {
+        return identity;
     }
 
     /** Returns the number of leases ever granted. */

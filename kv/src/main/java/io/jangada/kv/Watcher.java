@@ -101,7 +101,7 @@ public final class Watcher {
     @Nullable EventLocation locationOfNext(Store store) {
         return located != null
                         && located.revision() == nextRevision
-                        && located.store().refersTo(store)
+                        && located.storeIdentity().equals(store.identity())
                 ? located
                 : null;
     }

@@ -70,7 +70,8 @@ public enum WorkloadKind {
     /** The cases that enough seeds of this workload must reach; none unless it is durable. */
     public Set<DurableCase> durableCases() {
         return switch (this) {
-            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS -> Set.of();
+            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS ->
+                    EnumSet.noneOf(DurableCase.class);
             case DURABLE ->
                     EnumSet.range(
                             DurableCase.STARTED_FROM_STORED_STATE, DurableCase.SAVED_RESULT_READ);
