@@ -34,11 +34,8 @@ final class SlowReadersIT {
     /** Three times the heap of a member, if it kept them all. */
     private static final int CALLS = 1500;
 
-    /**
-     * The number of responses that fit into the memory limit, plus those that left through
-     * flow-control windows of 1 MiB.
-     */
-    private static final int SERVED_MAX = 80;
+    /** The responses that fit into the limit, a third of the heap of 512 MiB. */
+    private static final int SERVED_MAX = 512 / 3;
 
     private static final ByteString KEY = ByteString.copyFromUtf8("large");
 
@@ -55,6 +52,8 @@ final class SlowReadersIT {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(address[0], Integer.parseInt(address[1]))
                         .usePlaintext()
+                        // A window that grew would take whole responses off the member's hands.
+                        .flowControlWindow(1 << 16)
                         .build();
         try {
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);

@@ -12,6 +12,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 
@@ -65,7 +66,9 @@ final class SmallHeapIT {
         Arrays.fill(operations, Operation.Get.of(Range.prefix("small/")));
         operations[0] = Operation.Put.of("written", "once");
 
-        assertThatThrownBy(() -> CLUSTER.client(0).txn(Operation.Txn.when().then(operations)))
+        // Each member reads about a million keys from its engine before the result is too large.
+        Client patient = CLUSTER.client(0).withTimeout(Await.TIMEOUT);
+        assertThatThrownBy(() -> patient.txn(Operation.Txn.when().then(operations)))
                 .hasMessageContaining("the write was applied");
 
         everyMemberIsAlive();
