@@ -233,7 +233,7 @@ final class ProcessCluster implements AutoCloseable {
         control.set(index, channel(clientPorts.get(index)));
     }
 
-    /** Waits until every member has a snapshot and is not writing one. */
+    /** Waits until every member has a snapshot or a checkpoint and is not writing one. */
     void awaitSnapshots() {
         for (Path data : dataDirectories) {
             var _ =
@@ -248,7 +248,10 @@ final class ProcessCluster implements AutoCloseable {
         try (Stream<Path> files = Files.walk(data)) {
             List<String> snapshots =
                     files.map(file -> file.getFileName().toString())
-                            .filter(name -> name.endsWith(".snap") || name.startsWith("snapshot-"))
+                            .filter(name ->
+                                    name.endsWith(".snap")
+                                            || name.matches(
+                                                    "(snapshot|checkpoint)-[0-9a-f]{16}-.*"))
                             .toList();
             return !snapshots.isEmpty()
                     && snapshots.stream().noneMatch(name -> name.endsWith(".part"));
