@@ -59,7 +59,7 @@ final class DemoIT {
     void survivesLeaderKillAndKeepsDataForNextRun() {
         RunningDemo first = start();
         try (Client client = client(first.members())) {
-            client.put("a", "b");
+            client.withTimeout(Await.TIMEOUT).put("a", "b");
         }
         ListedMember leader =
                 first.members().stream().filter(ListedMember::leads).findFirst().orElseThrow();
@@ -83,7 +83,7 @@ final class DemoIT {
 
         RunningDemo second = start();
         try (Client client = client(second.members())) {
-            assertThat(tryRead(client)).isEqualTo("b");
+            assertThat(tryRead(client.withTimeout(Await.TIMEOUT))).isEqualTo("b");
         }
         second.program().signal("TERM");
         assertThat(second.program().awaitExit()).isZero();
