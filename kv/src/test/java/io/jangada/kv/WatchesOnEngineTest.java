@@ -446,6 +446,6 @@ final class WatchesOnEngineTest {
         reads.clear();
         Guard guard = new Guard(() -> new AuthStore(AuthStore.State.INITIAL));
         assertThat(guard.checkOperation(Caller.ANONYMOUS, leased, store)).isNull();
-        assertThat(reads).as("a caller who may write everything needs no key").isEmpty();
+        assertThat(reads).as("a user with full write access needs no key").isEmpty();
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A durable state machine learns which results nobody reads, and bounds those of a batch. */
+/** A durable state machine learns which results reach no proposer, and can end a batch. */
 class DurableResultsTest extends DurableClusterTestBase {
     @Test
     void releasesOnlyTheResultOfACancelledProposal() {

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An engine directory that is told how much space is free. */
+/** An engine directory whose free space the caller sets. */
 final class DiskSpaceTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration MOMENT = Duration.ofMillis(200);

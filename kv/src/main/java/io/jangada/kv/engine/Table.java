@@ -2,7 +2,7 @@ package io.jangada.kv.engine;
 
 /** The separate key spaces of an engine. An engine may tune each for its access pattern. */
 public enum Table {
-    /** Small records that are written in any order, and often looked up in vain. */
+    /** Small records that are written in any order, and often looked up when absent. */
     KEYS,
     /** Small records that are mostly appended in key order, and scanned. */
     CHANGES,

@@ -47,7 +47,7 @@ public final class SessionLoad implements Workload<Result> {
             WriteLedger ledger,
             SessionCommands commands) {}
 
-    /** Is told of each command that a state machine has applied. */
+    /** Observes each command that a state machine has applied. */
     @FunctionalInterface
     interface ApplyListener {
         void onApplied(long index, Bytes command, Result result);

@@ -201,7 +201,7 @@ public final class ResponseMemory {
         }
     }
 
-    /** Gives free memory to those who wait. The caller must not hold a reservation's lock. */
+    /** Gives free memory to waiting responses. The caller must not hold a reservation's lock. */
     void serveWaiters() {
         if (!hasWaiters) {
             return;
