@@ -28,7 +28,8 @@ public sealed interface SessionOutcome<R> {
      * large, newer responses have displaced it, or the codec failed.
      *
      * @param index the log index at which the command was applied
-     * @param summary what {@link io.jangada.node.session.ResultCodec#summarize} returned
+     * @param summary what {@link io.jangada.node.session.ResultCodec#summarize} returned; empty if
+     *     that failed, or if a {@link DurableStateMachine} no longer had the result at a restart
      */
     record ResponseUnavailable<R>(long index, Bytes summary) implements SessionOutcome<R> {}
 

@@ -65,12 +65,15 @@ import org.junit.jupiter.api.io.TempDir;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Sessions on one member, for a client that opts in by metadata. */
 @SuppressWarnings("NullAway.Init") // Each test starts the member with its own flags.
@@ -326,6 +329,37 @@ final class SessionServiceTest {
         assertThat(retry.toBuilder().clearHeader().build())
                 .isEqualTo(first.toBuilder().clearHeader().build());
         assertThat(member.replica().store().leases()).hasSize(1);
+    }
+
+    /** The store has discarded the results that the checkpoint held, and the log has none. */
+    @Test
+    void retryIsSentElsewhereIfItsOutcomeWasLostWithACorruptCheckpoint() throws Exception {
+        start("--snapshot-count=10");
+        var _ = kv(nextRequest()).put(put("a", "1"));
+        long applied = member.replica().status().commitIndex();
+        for (int checkpoints = 0; checkpoints < 2; checkpoints++) {
+            while (member.replica().status().snapshotIndex() <= applied) {
+                var _ = kv(channel).put(put("another", "write"));
+            }
+            applied = member.replica().status().commitIndex();
+        }
+        member.close();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                if (file.getFileName().toString().startsWith("checkpoint-")) {
+                    Files.write(file, new byte[1]);
+                }
+            }
+        }
+
+        launch();
+        var retry = kv(attempt(channel, session, 1)).withDeadlineAfter(30, TimeUnit.SECONDS);
+        assertThat(Rejection.of(() -> retry.put(put("a", "1"))))
+                .isEqualTo(
+                        Rejection.ofAttempt(
+                                "UNAVAILABLE: jangada: the request has run, but this member has"
+                                        + " lost its outcome"));
+        assertThat(version(channel, "a")).isEqualTo(1);
     }
 
     @Test

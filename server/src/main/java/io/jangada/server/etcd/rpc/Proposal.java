@@ -125,6 +125,8 @@ final class Proposal {
         switch (outcome) {
             case SessionOutcome.Applied<Result>(long index, Result result, boolean _) ->
                     complete(session, index, result);
+            case SessionOutcome.ResponseUnavailable<Result> lost when lost.summary().isEmpty() ->
+                    out.onError(SessionErrors.outcomeLost());
             case SessionOutcome.ResponseUnavailable<Result>(long index, Bytes summary) ->
                     complete(session, index, DatabaseResultCodec.INSTANCE.decode(summary));
             case SessionOutcome.Rejected<Result>(var error) -> out.onError(SessionErrors.of(error));

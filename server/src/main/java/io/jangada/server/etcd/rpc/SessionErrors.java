@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.kv.Refusal;
@@ -19,6 +20,17 @@ public final class SessionErrors {
                     case STALE_SEQUENCE -> Failure.SEQUENCE_COMPLETED.status();
                     case COMMAND_MISMATCH -> Failure.SEQUENCE_REUSED.status();
                 })
+                .asRuntimeException();
+    }
+
+    /**
+     * Returns the error for a retry of which this member knows only that it must not run again. The
+     * first attempt may have been refused, so the client has to ask another member.
+     */
+    static StatusRuntimeException outcomeLost() {
+        return Status.UNAVAILABLE
+                .withDescription(
+                        "jangada: the request has run, but this member has lost its outcome")
                 .asRuntimeException();
     }
 
