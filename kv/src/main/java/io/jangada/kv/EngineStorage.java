@@ -159,6 +159,16 @@ final class EngineStorage implements VersionStorage {
     }
 
     /**
+     * The position after the changes that {@code revision} has so far. Only the writer may ask for
+     * the revision that it is writing.
+     */
+    Records.Position endOf(long revision) {
+        return revision > completedRevision
+                ? new Records.Position(revision, nextId)
+                : Records.Position.startOf(revision + 1);
+    }
+
+    /**
      * Pins what the caller has just read at {@code revision}. A read within a command pins the
      * revision before it, as the command may go on to replace what was read.
      */

@@ -36,6 +36,10 @@ final class EngineVersionReader implements VersionReader {
         return records;
     }
 
+    EngineMemory memory() {
+        return storage.memory();
+    }
+
     RecordCursor cursor(Table table, byte[] from, byte @Nullable [] to) {
         return new RecordCursor(engine, table, from, to, storage.memory().readAheadBytes());
     }
@@ -65,7 +69,7 @@ final class EngineVersionReader implements VersionReader {
     }
 
     @Override
-    public Iterable<KeyVersions> in(KeyInterval interval) {
+    public Iterable<StoredHistory> in(KeyInterval interval) {
         if (interval.isEmpty()) {
             return List.of();
         }
@@ -75,7 +79,7 @@ final class EngineVersionReader implements VersionReader {
         return () -> cursor(Table.KEYS, from, to).map(this::history);
     }
 
-    private KeyVersions history(RecordCursor.Entry head) {
+    private StoredHistory history(RecordCursor.Entry head) {
         return new StoredHistory(
                 this, records.version(Records.keyOfHead(head.key()), head.value()));
     }
@@ -152,6 +156,12 @@ final class EngineVersionReader implements VersionReader {
 
     @Override
     public PairCollector collector(ResultBudget budget, boolean keysOnly) {
-        return new StoredPairCollector(storage, this, budget, keysOnly);
+        return new StoredPairCollector(storage, this, budget, keysOnly, null);
+    }
+
+    @Override
+    public PairCollector collector(ResultBudget budget, Range range, long revision) {
+        RangeScan scan = new RangeScan(range, storage.endOf(revision));
+        return new StoredPairCollector(storage, this, budget, range.keysOnly(), scan);
     }
 }

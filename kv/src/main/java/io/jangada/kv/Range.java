@@ -59,6 +59,11 @@ public record Range(
         return new Range(span, revision, limit, sort, filter, keysOnly, true);
     }
 
+    /** The limit, or the size of the longest list if that is less or there is no limit. */
+    int keysMax() {
+        return limit > 0 ? Math.clamp(limit, 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+    }
+
     /** The field to sort by. */
     public enum Target {
         KEY,

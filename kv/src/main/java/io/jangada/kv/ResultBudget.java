@@ -26,6 +26,11 @@ public final class ResultBudget {
     private long scanned;
     private boolean exceeded;
     private long inlineBytes = Long.MAX_VALUE;
+    private long rescanKeys = Long.MAX_VALUE;
+    private long payloadBytesMax = Long.MAX_VALUE;
+    private long sortedKeysMax = Long.MAX_VALUE;
+    private long sortedKeys;
+    private boolean sortLimitExceeded;
     private long previousBytesLeft = Long.MAX_VALUE;
 
     /** The lists that were created within this budget, and pin the store. */
@@ -72,12 +77,51 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget streamAbove(long inlineBytes) {
-        if (inlineBytes < 0) {
-            throw new IllegalArgumentException(
-                    "inlineBytes must not be negative, was " + inlineBytes);
-        }
-        this.inlineBytes = inlineBytes;
+        this.inlineBytes = requireNotNegative("inlineBytes", inlineBytes);
         return this;
+    }
+
+    /**
+     * Bounds the memory of {@link StoredPairs} in key order: once the result has more than {@code
+     * keys} pairs, the list being built and all later ones keep nothing for each pair, and repeat
+     * their scan when they are read. This changes neither the contents of a result nor whether it
+     * exceeds the budget.
+     *
+     * @return this budget
+     */
+    public ResultBudget rescanAbove(long keys) {
+        rescanKeys = requireNotNegative("keys", keys);
+        return this;
+    }
+
+    /**
+     * Limits the pairs of all sorted ranges together, in a store on disk. Sorting takes about 32
+     * bytes of heap for each.
+     *
+     * @param keysMax inclusive
+     * @return this budget
+     */
+    public ResultBudget limitSortedKeys(long keysMax) {
+        sortedKeysMax = requireNotNegative("keysMax", keysMax);
+        return this;
+    }
+
+    /**
+     * Limits the keys and values of the result together, without the 256 bytes for each pair.
+     *
+     * @param bytesMax inclusive
+     * @return this budget
+     */
+    public ResultBudget limitPayload(long bytesMax) {
+        payloadBytesMax = requireNotNegative("bytesMax", bytesMax);
+        return this;
+    }
+
+    private static long requireNotNegative(String name, long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException(name + " must not be negative, was " + value);
+        }
+        return value;
     }
 
     /**
@@ -136,6 +180,11 @@ public final class ResultBudget {
         return exceeded;
     }
 
+    /** Returns whether the limit that was passed is that of {@link #limitSortedKeys}. */
+    public boolean isSortLimitExceeded() {
+        return sortLimitExceeded;
+    }
+
     /** Returns how many key-value pairs were counted so far. */
     public long keys() {
         return keys;
@@ -158,16 +207,36 @@ public final class ResultBudget {
         exceeded |= pairs > keysMax - keys;
     }
 
+    /** Ends a scan that is certain to sort more {@code pairs} than the limit leaves. */
+    void requireRoomToSort(long pairs) {
+        if (pairs > sortedKeysMax - sortedKeys) {
+            sortLimitExceeded = true;
+            exceeded = true;
+        }
+    }
+
+    void addSorted(long pairs) {
+        sortedKeys += pairs;
+    }
+
     boolean tryAdd(int keySize, int valueSize) {
         bytes += SizeAccounting.OVERHEAD + keySize + valueSize;
         keys++;
-        exceeded |= bytes > bytesMax || keys > keysMax;
+        exceeded |=
+                bytes > bytesMax
+                        || keys > keysMax
+                        || bytes - keys * SizeAccounting.OVERHEAD > payloadBytesMax;
         return !exceeded;
     }
 
     /** Whether the result has outgrown what may be loaded at once. */
     boolean isStreaming() {
         return bytes > inlineBytes;
+    }
+
+    /** Whether the result has also outgrown what may be indexed. */
+    boolean isRescanning() {
+        return isStreaming() && keys > rescanKeys;
     }
 
     void addStreamed(StoredPairs pairs) {
@@ -179,7 +248,9 @@ public final class ResultBudget {
         long bytesBefore = bytes;
         long keysBefore = keys;
         long scannedBefore = scanned;
+        long sortedBefore = sortedKeys;
         boolean exceededBefore = exceeded;
+        boolean sortExceededBefore = sortLimitExceeded;
         streamed.clear();
         try {
             return request.get();
@@ -187,7 +258,9 @@ public final class ResultBudget {
             bytes = bytesBefore;
             keys = keysBefore;
             scanned = scannedBefore;
+            sortedKeys = sortedBefore;
             exceeded = exceededBefore;
+            sortLimitExceeded = sortExceededBefore;
             streamed.forEach(StoredPairs::close);
             throw failure;
         }

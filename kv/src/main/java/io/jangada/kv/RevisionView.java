@@ -23,12 +23,9 @@ record RevisionView(VersionReader versions, long revision) {
      * For a range in a write: keys that are garbage at {@code compacted} do not count as scanned.
      */
     Result.RangeResult range(Range range, long current, long compacted, ResultBudget budget) {
-        int limit =
-                range.limit() > 0
-                        ? Math.clamp(range.limit(), 1, Integer.MAX_VALUE)
-                        : Integer.MAX_VALUE;
+        int limit = range.keysMax();
         boolean byKey = range.sort().isByKey();
-        PairCollector kvs = versions.collector(budget, range.keysOnly());
+        PairCollector kvs = versions.collector(budget, range, revision);
         long count = 0;
         long matches = 0;
         for (KeyVersions history : versions.in(range.span())) {

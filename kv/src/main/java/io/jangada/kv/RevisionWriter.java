@@ -60,7 +60,7 @@ final class RevisionWriter {
     }
 
     Result.DeleteResult delete(DeleteRange delete, ResultBudget budget) {
-        PairCollector prevs = versions.collector(budget, false);
+        PairCollector prevs = versions.collector(budget, Range.of(delete.span()), currentRevision);
         long keysBefore = sizes.keys();
         Consumer<KeyVersions> deleteKey =
                 history -> {

@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.Records.Position;
 import io.jangada.kv.engine.Table;
 
 import org.jspecify.annotations.Nullable;
@@ -17,20 +18,29 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
 
     @Override
     public @Nullable Version at(long revision) {
-        if (newest.modRevision() <= revision) {
+        return newest.modRevision() <= revision ? newest : before(Position.startOf(revision + 1));
+    }
+
+    /** The newest version or tombstone that was written before {@code end}; null if none was. */
+    @Nullable StoredVersion before(Position end) {
+        if (isBefore(newest, end)) {
             return newest;
         }
         if (!newest.hasPrevious()) {
             return null;
         }
-        StoredVersion first = next(replacedAfter(revision).startWithOne());
-        return first.modRevision() <= revision ? first : null;
+        StoredVersion first = next(replacedFrom(end).startWithOne());
+        return isBefore(first, end) ? first : null;
     }
 
-    private RecordCursor replacedAfter(long revision) {
+    private static boolean isBefore(StoredVersion version, Position end) {
+        return Position.of(version).compareTo(end) < 0;
+    }
+
+    private RecordCursor replacedFrom(Position start) {
         return reader.cursor(
                 Table.KEYS,
-                Records.historyKey(newest.key(), revision + 1, 0),
+                Records.historyKey(newest.key(), start.revision(), start.slot()),
                 Records.historyKey(newest.key(), newest.modRevision(), newest.id() + 1));
     }
 
@@ -74,7 +84,7 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
         private long successorId;
 
         Retained(long compacted, long revision) {
-            this.older = replacedAfter(compacted);
+            this.older = replacedFrom(Position.startOf(compacted + 1));
             this.revision = revision;
             StoredVersion first = readOlder();
             if (first.modRevision() > compacted && first.hasPrevious()) {

@@ -1,17 +1,17 @@
 package io.jangada.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.PackedVersions.Numbers;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
 
 /**
- * Collects versions of an engine. It holds their keys while they are few, and only their {@link
- * PackedVersions numbers} from then on.
+ * Collects versions of an engine in a {@link VersionList}. Where the budget allows no list, it only
+ * counts them, and the result repeats the scan.
  */
 final class StoredPairCollector implements PairCollector {
 
@@ -20,132 +20,72 @@ final class StoredPairCollector implements PairCollector {
     private final ResultBudget budget;
     private final boolean keysOnly;
 
-    /** The versions until they are packed, and their cost without values. */
-    private final List<StoredVersion> held = new ArrayList<>();
+    /** The scan that finds the versions; null if they come from elsewhere. */
+    private final @Nullable RangeScan scan;
 
-    private long heldBytes;
-    private @Nullable PackedVersions packed;
+    /** Null once the versions are only counted. */
+    private @Nullable VersionList list;
 
-    /** How many versions at the start were sorted before the others arrived. */
-    private int sortedCount;
+    /** The pairs that the budget has counted, and their cost. */
+    private int count;
+
+    private long bytes;
 
     StoredPairCollector(
             EngineStorage storage,
             EngineVersionReader reader,
             ResultBudget budget,
-            boolean keysOnly) {
+            boolean keysOnly,
+            @Nullable RangeScan scan) {
         this.storage = storage;
         this.reader = reader;
         this.budget = budget;
         this.keysOnly = keysOnly;
+        this.scan = scan;
+        this.list = new VersionList(reader);
     }
 
     @Override
     public void add(Version version) {
-        add((StoredVersion) version, budget.isStreaming());
+        count(version.key().size(), Version.valueSize(version));
+        if (scan != null && budget.isRescanning()) {
+            list = null;
+        }
+        if (list != null) {
+            list.add((StoredVersion) version, budget.isStreaming());
+        }
+    }
+
+    private void count(int keySize, int valueSize) {
+        count++;
+        bytes += SizeAccounting.OVERHEAD + keySize + (keysOnly ? 0 : valueSize);
     }
 
     @Override
     public void addCandidate(Version version) {
-        add((StoredVersion) version, heldBytes > storage.memory().sortBytes());
-    }
-
-    private void add(StoredVersion version, boolean pack) {
-        if (pack || packed != null) {
-            pack().add(Numbers.of(version));
-        } else {
-            held.add(version);
-            heldBytes += SizeAccounting.OVERHEAD + version.key().size();
-        }
-    }
-
-    private PackedVersions pack() {
-        PackedVersions all = packed;
-        if (all == null) {
-            all = new PackedVersions();
-            for (StoredVersion version : held) {
-                all.add(Numbers.of(version));
-            }
-            held.clear();
-            packed = all;
-        }
-        return all;
+        VersionList candidates = requireNonNull(list);
+        candidates.addCandidate((StoredVersion) version);
+        budget.requireRoomToSort(
+                Math.min(candidates.size(), requireNonNull(scan).range().keysMax()));
     }
 
     @Override
     public int size() {
-        return packed == null ? held.size() : packed.size();
-    }
-
-    private Numbers numbers(int index) {
-        return packed == null ? Numbers.of(held.get(index)) : packed.get(index);
-    }
-
-    private StoredVersion version(int index) {
-        return packed == null ? held.get(index) : reader.read(packed.get(index).position());
+        return list == null ? count : list.size();
     }
 
     @Override
     public void sortAndLimit(Range.Sort sort, int limit) {
-        IntUnaryOperator order = order(sort);
-        int count = Math.min(limit, size());
-        PackedVersions all = packed;
-        if (all == null) {
-            List<StoredVersion> unsorted = List.copyOf(held);
-            held.clear();
-            heldBytes = 0;
-            for (int i = 0; i < count; i++) {
-                add(unsorted.get(order.applyAsInt(i)), false);
-            }
-        } else {
-            PackedVersions kept = new PackedVersions();
-            for (int i = 0; i < count; i++) {
-                kept.add(all.get(order.applyAsInt(i)));
-            }
-            packed = kept;
-        }
-        sortedCount = count;
-    }
-
-    /** Maps each position in the sorted list to the index of its version. */
-    private IntUnaryOperator order(Range.Sort sort) {
-        int count = size();
-        if (sort.target() == Range.Target.KEY) {
-            // Only descending keys need a sort. New versions arrive in ascending order, after all
-            // sorted ones, so it needs no key.
-            int added = count - sortedCount;
-            return position -> position < added ? count - 1 - position : position - added;
-        }
-        boolean byValue = sort.target() == Range.Target.VALUE;
-        int[] sorted =
-                ExternalSort.sort(
-                        count,
-                        index -> sortItem(index, byValue),
-                        sort.comparator(),
-                        index ->
-                                (int) SizeAccounting.OVERHEAD
-                                        + (byValue ? numbers(index).valueSize() : 0),
-                        storage.memory().sortBytes());
-        return position -> sorted[position];
-    }
-
-    /** Returns a pair with only what the comparator needs. */
-    private KeyValue sortItem(int index, boolean byValue) {
-        Numbers numbers = numbers(index);
-        Value value = byValue ? reader.load(version(index)).value() : Value.EMPTY;
-        return new KeyValue(
-                Key.EMPTY,
-                numbers.createRevision(),
-                numbers.modRevision(),
-                numbers.version(),
-                value,
-                0);
+        requireNonNull(list).sortAndLimit(sort, limit);
     }
 
     @Override
     public void countCandidates() {
-        for (int index = 0; index < size(); index++) {
-            Numbers numbers = numbers(index);
+        VersionList sorted = requireNonNull(list);
+        budget.addSorted(sorted.size());
+        for (int index = 0; index < sorted.size(); index++) {
+            Numbers numbers = sorted.numbers(index);
+            count(numbers.keySize(), numbers.valueSize());
             budget.tryAdd(numbers.keySize(), keysOnly ? 0 : numbers.valueSize());
         }
     }
@@ -166,17 +106,27 @@ final class StoredPairCollector implements PairCollector {
     }
 
     private boolean isStreamed() {
-        return budget.isStreaming() && size() > 0;
+        return budget.isStreaming() && count > 0;
     }
 
     private StoredPairs stream(Pin pin) {
-        return new StoredPairs(pack(), keysOnly, storage.reader(pin), pin);
+        EngineVersionReader pinned = storage.reader(pin);
+        VersionIndex versions =
+                list != null
+                        ? list.packFor(pinned)
+                        : new RescannedVersions(
+                                new KeyOrderPages(requireNonNull(scan), pinned),
+                                count,
+                                pinned,
+                                pin);
+        return new StoredPairs(versions, bytes, keysOnly, pinned, pin);
     }
 
     private List<KeyValue> loadAll() {
-        KeyValue[] pairs = new KeyValue[size()];
+        VersionList versions = requireNonNull(list);
+        KeyValue[] pairs = new KeyValue[count];
         for (int index = 0; index < pairs.length; index++) {
-            StoredVersion version = version(index);
+            StoredVersion version = versions.version(index);
             pairs[index] =
                     keysOnly ? Version.withValue(version, Value.EMPTY) : reader.load(version);
         }

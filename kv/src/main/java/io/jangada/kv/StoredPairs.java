@@ -2,35 +2,38 @@ package io.jangada.kv;
 
 import java.util.AbstractList;
 import java.util.List;
-import java.util.RandomAccess;
 
 /**
  * A list of pairs that stay on disk until {@link #get} reads them, one at a time. A store returns
- * it where a result outgrows {@link ResultBudget#streamAbove}. It takes about 8 to 16 bytes of heap
- * for each pair, and answers from those all that this class declares, except {@link #get}.
+ * it where a result outgrows {@link ResultBudget#streamAbove}.
+ *
+ * <p>If {@link #scanBytes} is 0, the list takes about 8 to 16 bytes of heap for each pair, and only
+ * {@link #get} reads the disk. Otherwise it takes constant memory and finds its pairs by
+ * {@linkplain ResultBudget#rescanAbove scanning again}. Every method that takes an index may then
+ * wait for the disk and throw as {@link #get} does, and is fast only if the indexes do not fall.
  *
  * <p>The list pins its versions until it is closed, so the receiver of a result must {@link
  * #release} it. Any thread may read or close the list. It is unmodifiable.
  */
-public final class StoredPairs extends AbstractList<KeyValue>
-        implements RandomAccess, AutoCloseable {
+public final class StoredPairs extends AbstractList<KeyValue> implements AutoCloseable {
 
-    private final PackedVersions versions;
+    private final VersionIndex versions;
+    private final long bytes;
     private final boolean keysOnly;
     private final EngineVersionReader reader;
     private final Pin pin;
-    private final long bytes;
 
-    StoredPairs(PackedVersions versions, boolean keysOnly, EngineVersionReader reader, Pin pin) {
+    StoredPairs(
+            VersionIndex versions,
+            long bytes,
+            boolean keysOnly,
+            EngineVersionReader reader,
+            Pin pin) {
         this.versions = versions;
+        this.bytes = bytes;
         this.keysOnly = keysOnly;
         this.reader = reader;
         this.pin = pin;
-        long sum = 0;
-        for (int index = 0; index < versions.size(); index++) {
-            sum += SizeAccounting.OVERHEAD + keySize(index) + valueSize(index);
-        }
-        this.bytes = sum;
     }
 
     /** Closes every list of this class in {@code result}, also in nested transactions. */
@@ -61,7 +64,7 @@ public final class StoredPairs extends AbstractList<KeyValue>
     @Override
     public KeyValue get(int index) {
         pin.requireOpen();
-        StoredVersion version = reader.read(versions.get(index).position());
+        StoredVersion version = versions.version(index);
         return keysOnly ? Version.withValue(version, Value.EMPTY) : reader.load(version);
     }
 
@@ -80,35 +83,43 @@ public final class StoredPairs extends AbstractList<KeyValue>
         return versions.heapBytes();
     }
 
+    /**
+     * About how much more heap the list takes until its last pair has been read; 0 if it does not
+     * scan.
+     */
+    public long scanBytes() {
+        return versions.scanBytes();
+    }
+
     /** The size of a pair's key, in bytes. */
     public int keySize(int index) {
-        return versions.get(index).keySize();
+        return versions.numbers(index).keySize();
     }
 
     /** The size of a pair's value, in bytes; 0 if the range asked only for keys. */
     public int valueSize(int index) {
-        int stored = versions.get(index).valueSize();
+        int stored = versions.numbers(index).valueSize();
         return keysOnly ? 0 : stored;
     }
 
     /** The {@link KeyValue#createRevision} of a pair. */
     public long createRevision(int index) {
-        return versions.get(index).createRevision();
+        return versions.numbers(index).createRevision();
     }
 
     /** The {@link KeyValue#modRevision} of a pair. */
     public long modRevision(int index) {
-        return versions.get(index).modRevision();
+        return versions.numbers(index).modRevision();
     }
 
     /** The {@link KeyValue#version} of a pair. */
     public long version(int index) {
-        return versions.get(index).version();
+        return versions.numbers(index).version();
     }
 
     /** The {@link KeyValue#lease} of a pair. */
     public long lease(int index) {
-        return versions.get(index).lease();
+        return versions.numbers(index).lease();
     }
 
     /** Describes the list without reading it. */

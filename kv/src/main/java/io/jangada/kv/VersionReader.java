@@ -35,4 +35,12 @@ interface VersionReader {
 
     /** Starts a list of pairs for a result that counts against {@code budget}. */
     PairCollector collector(ResultBudget budget, boolean keysOnly);
+
+    /**
+     * Starts a list for the pairs that {@code range} finds at {@code revision} now. Later writes of
+     * the current command do not change the list.
+     */
+    default PairCollector collector(ResultBudget budget, Range range, long revision) {
+        return collector(budget, range.keysOnly());
+    }
 }

@@ -245,10 +245,16 @@ final class EngineTwinTest {
             long bytesMax = limit(2_000);
             long keysMax = limit(8);
             long scannedMax = limitScans ? limit(10) : Long.MAX_VALUE;
-            ResultBudget ofHeap = new ResultBudget(bytesMax, keysMax, scannedMax);
-            ResultBudget ofDisk = new ResultBudget(bytesMax, keysMax, scannedMax);
-            if (random.nextBoolean()) {
-                ofDisk.streamAbove(random.nextInt(1_000));
+            long payloadMax = limit(200);
+            ResultBudget ofHeap =
+                    new ResultBudget(bytesMax, keysMax, scannedMax).limitPayload(payloadMax);
+            ResultBudget ofDisk =
+                    new ResultBudget(bytesMax, keysMax, scannedMax).limitPayload(payloadMax);
+            switch (random.nextInt(4)) {
+                case 0 -> ofDisk.streamAbove(random.nextInt(1_000));
+                case 1 -> ofDisk.streamAbove(random.nextInt(1_000)).rescanAbove(random.nextInt(4));
+                case 2 -> ofDisk.streamAbove(0).rescanAbove(0);
+                default -> {}
             }
             Result expected = run.apply(heap, ofHeap);
             Result actual = run.apply(disk, ofDisk);
@@ -260,7 +266,7 @@ final class EngineTwinTest {
                             () -> same(actual, expected, request),
                             () -> StoredPairs.release(actual));
             result.compare.run();
-            if (random.nextInt(20) == 0) {
+            if (random.nextInt(request instanceof Command ? 4 : 20) == 0) {
                 held.add(result);
             } else {
                 result.close.run();

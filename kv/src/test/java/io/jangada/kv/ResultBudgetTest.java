@@ -95,6 +95,9 @@ final class ResultBudgetTest {
         Txn txn = txn(ALL, txn(ALL), new DeleteRange(Span.ALL, true));
         assertThat(exceeds(txn, new ResultBudget(9 * PAIR, ANY, ANY))).isFalse();
         assertThat(exceeds(txn, new ResultBudget(9 * PAIR - 1, ANY, ANY))).isTrue();
+        long payload = 9 * (PAIR - SizeAccounting.OVERHEAD);
+        assertThat(exceeds(txn, ResultBudget.unlimited().limitPayload(payload))).isFalse();
+        assertThat(exceeds(txn, ResultBudget.unlimited().limitPayload(payload - 1))).isTrue();
         assertThat(exceeds(txn, new ResultBudget(ANY, 9, ANY))).isFalse();
         assertThat(exceeds(txn, new ResultBudget(ANY, 8, ANY))).isTrue();
     }

@@ -106,6 +106,70 @@ final class StoredPairsTest {
         assertThat(engine.keys(Table.VALUES)).isEmpty();
     }
 
+    private static ResultBudget rescanning() {
+        return streaming().rescanAbove(10);
+    }
+
+    private static StoredPairs pairsOf(Result result) {
+        return (StoredPairs) ((RangeResult) result).kvs();
+    }
+
+    @Test
+    void filteredRangeIsScannedAgainInConstantMemory() {
+        fill(600);
+        Range range = ALL.filter(new Range.Filter(100, 0, 0, 550));
+        List<KeyValue> expected = ((RangeResult) heap.range(range)).kvs();
+        StoredPairs pairs = pairsOf(disk.range(range, rescanning()));
+        apply(disk, DeleteRange.of(Span.ALL));
+        apply(disk, new Compact(disk.revision()));
+        disk.commit(new WriteBatch());
+        collectAllGarbage(disk);
+
+        assertThat(pairs.heapBytes()).isLessThan(1_000);
+        assertThat(pairs.scanBytes()).isBetween(1L, pairs.bytes() / 4);
+        assertThat(expected.equals(pairs)).isTrue();
+        assertThat(pairs.get(200)).isEqualTo(expected.get(200));
+        pairs.close();
+        assertThatThrownBy(() -> pairs.keySize(0)).isInstanceOf(IllegalStateException.class);
+        collectAllGarbage(disk);
+        assertThat(engine.keys(Table.VALUES)).isEmpty();
+    }
+
+    @Test
+    void rescannedListsOfAWriteSeeOnlyTheWritesBeforeThem() {
+        fill(200);
+        Txn txn =
+                txn(
+                        ALL,
+                        StoreFixtures.put("new", "first"),
+                        ALL,
+                        new DeleteRange(Span.prefix(Key.of("k1")), true),
+                        ALL,
+                        new DeleteRange(Span.prefix(Key.of("k")), true),
+                        StoreFixtures.put("newer", "second"));
+        TxnResult result = (TxnResult) disk.apply(txn, QUOTA, rescanning());
+        apply(disk, StoreFixtures.put("new", "later"));
+
+        assertThat(pairsOf(result.results().get(2)).scanBytes()).isPositive();
+        assertThat(((StoredPairs) ((DeleteResult) result.results().get(5)).prevs()).scanBytes())
+                .isPositive();
+        assertThat(result).isEqualTo(apply(heap, txn));
+    }
+
+    @Test
+    void sortLimitCountsOnlyTheSortedPairsOfAllRanges() {
+        fill(200);
+        Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD)).limit(5);
+        ResultBudget enough = rescanning().limitSortedKeys(10);
+        ResultBudget tooSmall = rescanning().limitSortedKeys(9);
+        Txn txn = txn(sorted, ALL, sorted);
+
+        assertThat(disk.txn(txn, enough)).isEqualTo(heap.txn(txn));
+        disk.txn(txn, tooSmall);
+        assertThat(enough.isExceeded()).isFalse();
+        assertThat(tooSmall.isExceeded() && tooSmall.isSortLimitExceeded()).isTrue();
+    }
+
     /** There are more candidates than one batch of the sort, and more than its memory holds. */
     @ParameterizedTest
     @EnumSource

@@ -153,7 +153,7 @@ final class StoreOnRocksDbTest {
     }
 
     private static ResultBudget streaming() {
-        return ResultBudget.unlimited().streamAbove(1_000);
+        return ResultBudget.unlimited().streamAbove(1_000).rescanAbove(20);
     }
 
     private static void assertSame(Result actual, Result expected) {

@@ -3,7 +3,6 @@ package io.jangada.server.etcd.kv;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.kv.Operation;
-import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -20,7 +19,6 @@ import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +30,8 @@ import java.util.List;
  * and runs again, so that a waiting read holds no pairs. Used by one thread at a time.
  */
 final class KvRead {
-    /** A scan may collect this many keys without a reservation: few scans run at a time. */
-    static final long UNRESERVED_KEYS = 1 << 15;
-
-    /** Each attempt allows up to this many times the keys of the one before. */
+    /** Each attempt may sort up to this many times the keys of the one before. */
     private static final int KEYS_GROWTH = 8;
-
-    /** What a {@link ResultBudget} counts for a pair besides its key and value. */
-    private static final long COUNTED_BYTES_PER_KEY = 256;
 
     private final KvResponder<?> responder;
     private final CallContext call;
@@ -49,7 +41,7 @@ final class KvRead {
     private final ReferencedPairsLimit referenced;
     private final boolean singleKeys;
 
-    private long keysMax = UNRESERVED_KEYS;
+    private long sortedKeysMax = ResultSizeLimits.UNRESERVED_KEYS;
     private boolean waitedToSend;
 
     /**
@@ -90,13 +82,11 @@ final class KvRead {
     private void read(boolean mayBlock) {
         Store store = responder.executor.replica().store();
         boolean onDisk = store.isOnDisk();
-        long bytesMax =
-                onDisk
-                        ? StreamedMessage.BYTES_MAX + keysMax * COUNTED_BYTES_PER_KEY
-                        : ResultSizeLimits.referencedBytesMax(MemoryBudget.current());
+        long referencedMax = ResultSizeLimits.referencedBytesMax(MemoryBudget.current());
         ResultBudget budget =
-                new ResultBudget(bytesMax, onDisk ? keysMax : Long.MAX_VALUE, Long.MAX_VALUE)
-                        .streamAbove(ResultSizeLimits.INLINE_BYTES_MAX);
+                onDisk
+                        ? ResultSizeLimits.onDisk(Long.MAX_VALUE).limitSortedKeys(sortedKeysMax)
+                        : new ResultBudget(referencedMax, Long.MAX_VALUE, Long.MAX_VALUE);
         // A read has no leases, so the check does not touch the store.
         Refusal denied = guard.checkOperation(caller, operation, store);
         switch (denied != null ? denied : execute(store, budget, mayBlock)) {
@@ -106,12 +96,12 @@ final class KvRead {
             case Result.Answer incomplete when budget.isExceeded() -> {
                 StoredPairs.release(incomplete);
                 if (!onDisk) {
-                    throw tooLarge(bytesMax + " bytes");
+                    throw tooLarge(referencedMax + " bytes");
                 }
-                if (budget.keys() <= keysMax && !sorts(operation)) {
+                if (!budget.isSortLimitExceeded()) {
                     throw KvResponder.messageTooLarge();
                 }
-                allowMoreKeys(store);
+                allowLargerSort();
             }
             case Result.Answer result -> respond(result, onDisk);
         }
@@ -125,38 +115,17 @@ final class KvRead {
         return mayBlock ? store.range(range, budget) : store.tryRange(range, budget);
     }
 
-    private void allowMoreKeys(Store store) {
+    private void allowLargerSort() {
         responder.reservation.clear();
-        long bytesPerKey = bytesPerKey(operation);
-        long limit = memory().reservationBytesMax() / bytesPerKey;
-        long fitsNow = memory().freeBytes() / bytesPerKey;
-        if (fitsNow < 2 * keysMax
-                && operation instanceof Range range
-                && PagedPairs.supports(range)) {
-            respondInPages(store, range);
-        } else if (keysMax < limit) {
-            keysMax = Math.min(limit, Math.clamp(fitsNow, 2 * keysMax, KEYS_GROWTH * keysMax));
-            readAgainWith(keysMax * bytesPerKey);
-        } else {
-            throw tooLarge(keysMax + " keys");
+        long limit = memory().reservationBytesMax() / ResultSizeLimits.SORT_BYTES_PER_KEY;
+        long fitsNow = memory().freeBytes() / ResultSizeLimits.SORT_BYTES_PER_KEY;
+        if (sortedKeysMax >= limit) {
+            throw tooLarge(sortedKeysMax + " sorted keys");
         }
-    }
-
-    /** Needs no memory for each key, but reads every value twice. */
-    private void respondInPages(Store store, Range range) {
-        boolean past = range.revision() > 0;
-        Pin pin = past ? store.pin(range.revision()) : store.pin();
-        if (pin == null) {
-            throw EtcdError.COMPACTED.exception();
-        }
-        long revision = past ? store.revision() : pin.revision();
-        KvResponder.Streamed response = responder.preparePaged(pin, range, revision);
-        responder
-                .executor
-                .replica()
-                .counters()
-                .recordResult(new Result.RangeResult(revision, List.of(), false, 0));
-        responder.sendWhenReserved(response, () -> responder.out.onError(memory().exhausted()));
+        sortedKeysMax =
+                Math.min(
+                        limit, Math.clamp(fitsNow, 2 * sortedKeysMax, KEYS_GROWTH * sortedKeysMax));
+        readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
     }
 
     private void respond(Result.Answer result, boolean onDisk) {
@@ -216,19 +185,6 @@ final class KvRead {
                                         + " keys at a time, or %s")
                                 .formatted(limit, memory().advice()))
                 .asRuntimeException();
-    }
-
-    private static long bytesPerKey(Operation operation) {
-        return sorts(operation)
-                ? ResultSizeLimits.SORT_BYTES_PER_KEY
-                : ResultSizeLimits.INDEX_BYTES_PER_KEY;
-    }
-
-    private static boolean sorts(Operation operation) {
-        return operation instanceof Txn txn
-                ? txn.success().stream().anyMatch(KvRead::sorts)
-                        || txn.failure().stream().anyMatch(KvRead::sorts)
-                : operation instanceof Range range && !range.sort().isByKey();
     }
 
     private static boolean readsSingleKeys(Operation operation) {

@@ -5,10 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
-import io.jangada.kv.Pin;
-import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
@@ -22,8 +19,8 @@ import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /**
  * Turns the result of one unary call into its response: a protobuf object if it is small, and
@@ -68,55 +65,35 @@ final class KvResponder<T extends Message> {
     }
 
     /**
-     * Measures the response, which takes time in proportion to its keys. The message takes over
-     * {@code result}, which is released if this method throws.
+     * Measures the response, which takes time in proportion to its keys and may scan the store. The
+     * message takes over {@code result}, which is released if this method throws.
      *
      * @throws StatusRuntimeException if the response is too large for a protobuf message
      */
     Streamed prepareStreamed(Result.Answer result, boolean onDisk) {
-        return prepare(
-                () -> ResultLayout.of(executor.header(result.revision()), result),
-                ResultMemory.heapBytes(result, onDisk),
-                () -> StoredPairs.release(result));
-    }
-
-    /**
-     * Like {@link #prepareStreamed}, for a range that is read from {@code pin} in pages. It reads
-     * the whole range.
-     */
-    Streamed preparePaged(Pin pin, Range range, long headerRevision) {
-        Supplier<MessageLayout> layout =
-                () -> {
-                    long total = pin.range(Range.of(range.span()).withCountOnly()).count();
-                    long count = range.limit() > 0 ? Math.min(range.limit(), total) : total;
-                    if (count > Integer.MAX_VALUE) {
-                        throw messageTooLarge();
-                    }
-                    RangeResponse rest =
-                            RangeResponse.newBuilder()
-                                    .setHeader(executor.header(headerRevision))
-                                    .setMore(count < total)
-                                    .setCount(total)
-                                    .build();
-                    return ResultLayout.range(rest, new PagedPairs(pin, range, (int) count));
-                };
-        return prepare(layout, PagedPairs.PAGE_BYTES, pin::close);
-    }
-
-    private Streamed prepare(Supplier<MessageLayout> measure, long heldBytes, Runnable release) {
+        Runnable release = () -> StoredPairs.release(result);
         try {
-            MessageLayout layout = measure.get();
+            MessageLayout layout = ResultLayout.of(executor.header(result.revision()), result);
             if (layout.bytes() > StreamedMessage.BYTES_MAX) {
                 throw messageTooLarge();
             }
             return new Streamed(
                     new StreamedMessage(
-                            layout, executor.readers().executor(), StoreReaders::statusOf, release),
-                    heldBytes + StreamedMessage.workingBytes(layout, call.isJson()));
+                            layout, threadsFor(result), StoreReaders::statusOf, release),
+                    ResultMemory.heapBytes(result, onDisk)
+                            + ResultMemory.scanBytes(result)
+                            + StreamedMessage.workingBytes(layout, call.isJson()));
         } catch (RuntimeException | OutOfMemoryError failure) {
             release.run();
             throw failure;
         }
+    }
+
+    /** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
+    Executor threadsFor(Result result) {
+        return ResultMemory.scanBytes(result) > 0
+                ? call.blockingExecutor()
+                : executor.readers().executor();
     }
 
     static StatusRuntimeException messageTooLarge() {

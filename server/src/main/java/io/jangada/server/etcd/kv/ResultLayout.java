@@ -67,12 +67,8 @@ final class ResultLayout {
 
     /** Returns the layout of {@code rest}, which has no pairs, with {@code pairs} added. */
     static MessageLayout range(RangeResponse rest, List<KeyValue> pairs) {
-        return range(rest, new Pairs(pairs));
-    }
-
-    static MessageLayout range(RangeResponse rest, MessageLayout.Elements pairs) {
         return startingWith(rest.toBuilder().clearMore().clearCount())
-                .addElements(RangeResponse.KVS_FIELD_NUMBER, pairs)
+                .addElements(RangeResponse.KVS_FIELD_NUMBER, new Pairs(pairs))
                 .addFields(rest.toBuilder().clearHeader().build());
     }
 
@@ -121,7 +117,7 @@ final class ResultLayout {
     }
 
     /** Returns the size of a pair in protobuf's encoding. */
-    static int pairBytes(KeyValue pair) {
+    private static int pairBytes(KeyValue pair) {
         return bytesField(pair.key().size())
                 + numberField(pair.createRevision())
                 + numberField(pair.modRevision())

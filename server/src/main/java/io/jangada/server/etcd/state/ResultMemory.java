@@ -54,6 +54,17 @@ public final class ResultMemory {
                 + (onDisk ? ResultBudget.bytesOf(result) : SHARED_PAIR_BYTES * pairs.size());
     }
 
+    /**
+     * Returns the heap that reading the pairs of {@code result} in order takes in addition. It is 0
+     * unless that scans the store, which may take long.
+     */
+    public static long scanBytes(Result result) {
+        if (result instanceof Result.TxnResult txn) {
+            return txn.results().stream().mapToLong(ResultMemory::scanBytes).max().orElse(0);
+        }
+        return pairs(result) instanceof StoredPairs stored ? stored.scanBytes() : 0;
+    }
+
     /** Returns whether {@code result} has pairs on disk, and so must be released. */
     public static boolean hasStoredPairs(Result result) {
         return result instanceof Result.TxnResult txn

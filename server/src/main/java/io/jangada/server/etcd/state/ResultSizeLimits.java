@@ -2,6 +2,7 @@ package io.jangada.server.etcd.state;
 
 import io.jangada.kv.ResultBudget;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.streaming.StreamedMessage;
 
 /** Derives the limits for key-value results from this member's memory. */
 public final class ResultSizeLimits {
@@ -11,16 +12,27 @@ public final class ResultSizeLimits {
      */
     public static final long INLINE_BYTES_MAX = 256 << 10;
 
-    /** The heap for each pair of a result that stays on disk. */
-    public static final long INDEX_BYTES_PER_KEY = 16;
+    /**
+     * A scan may collect this many keys without a reservation: few scans run at a time. A larger
+     * result in key order keeps none, and is scanned again while it is sent.
+     */
+    public static final long UNRESERVED_KEYS = 1 << 15;
 
-    /** The same while the result is sorted. */
+    /** The heap for each pair of a result while it is sorted. */
     public static final long SORT_BYTES_PER_KEY = 32;
 
     /** The share of the heap that a store in memory may take; one range can return all of it. */
     private static final double STORE_HEAP_SHARE = 0.4;
 
     private ResultSizeLimits() {}
+
+    /** Returns a budget for a store on disk, which leaves a large result there. */
+    public static ResultBudget onDisk(long scannedMax) {
+        return new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, scannedMax)
+                .streamAbove(INLINE_BYTES_MAX)
+                .rescanAbove(UNRESERVED_KEYS)
+                .limitPayload(StreamedMessage.BYTES_MAX);
+    }
 
     /** Returns the memory for all responses in flight. At most half of it is direct memory. */
     public static long responseBytesMax(MemoryBudget budget) {

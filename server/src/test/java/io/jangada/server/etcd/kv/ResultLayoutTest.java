@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 
 import io.grpc.Status;
-import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.kv.Command;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
-import io.jangada.kv.Pin;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
@@ -29,7 +27,6 @@ import io.jangada.server.streaming.PieceWriter;
 import io.jangada.server.streaming.StreamedMessage;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -86,7 +83,14 @@ final class ResultLayoutTest {
         Store store = filled(onDisk);
         Range none = Range.of(Span.of(Key.of("absent")));
         for (Range range :
-                List.of(ALL, ALL.limit(7), ALL.withKeysOnly(), ALL.withCountOnly(), none)) {
+                List.of(
+                        ALL,
+                        ALL.limit(7),
+                        ALL.limit(120),
+                        ALL.filter(new Range.Filter(90, 0, 0, 0)),
+                        ALL.withKeysOnly(),
+                        ALL.withCountOnly(),
+                        none)) {
             Result.RangeResult result = (Result.RangeResult) store.range(range, streaming());
             assertSameEncoding(
                     ResultLayout.of(HEADER, result), ResponseMapper.range(HEADER, result));
@@ -120,23 +124,8 @@ final class ResultLayoutTest {
         assertSameEncoding(ResultLayout.of(HEADER, delete), ResponseMapper.delete(HEADER, delete));
     }
 
-    @Test
-    void rangeInPagesIsEncodedAsAWhole() throws Exception {
-        try (Pin pin = filled(true).pin()) {
-            for (Range range : List.of(ALL, ALL.limit(120), ALL.withKeysOnly())) {
-                Result.RangeResult result = pin.range(range);
-                RangeResponse whole = ResponseMapper.range(HEADER, result);
-                assertSameEncoding(
-                        ResultLayout.range(
-                                whole.toBuilder().clearKvs().build(),
-                                new PagedPairs(pin, range, result.kvs().size())),
-                        whole);
-            }
-        }
-    }
-
     private static ResultBudget streaming() {
-        return ResultBudget.unlimited().streamAbove(0);
+        return ResultBudget.unlimited().streamAbove(0).rescanAbove(10);
     }
 
     private static Result apply(Store store, Command command) {

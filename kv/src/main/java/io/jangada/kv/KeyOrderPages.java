@@ -1,0 +1,29 @@
+package io.jangada.kv;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a range in key order: each page continues the scan after the last key of the one before.
+ */
+record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
+        implements RescannedVersions.Pages {
+
+    @Override
+    public VersionList next(@Nullable StoredVersion after, int count) {
+        VersionList page = new VersionList(reader);
+        scan.visit(
+                reader,
+                after == null ? null : after.key(),
+                version -> {
+                    page.add(version, false);
+                    return page.size() < count && page.heapBytes() < scanBytes();
+                });
+        return page;
+    }
+
+    /** A page ends with the key that reaches this size. */
+    @Override
+    public long scanBytes() {
+        return SizeAccounting.OVERHEAD + reader.memory().readAheadBytes();
+    }
+}

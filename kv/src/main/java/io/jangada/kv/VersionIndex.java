@@ -1,0 +1,22 @@
+package io.jangada.kv;
+
+import io.jangada.kv.PackedVersions.Numbers;
+
+/** Finds the versions of a {@link StoredPairs} by their place in the list. */
+interface VersionIndex {
+
+    int size();
+
+    Numbers numbers(int index);
+
+    /** The version with its key; its value may not be read yet. */
+    StoredVersion version(int index);
+
+    /** About how much heap this takes between reads. */
+    long heapBytes();
+
+    /** About how much more it takes while it is read; 0 if a read never scans. */
+    default long scanBytes() {
+        return 0;
+    }
+}
