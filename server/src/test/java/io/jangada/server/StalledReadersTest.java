@@ -199,6 +199,21 @@ final class StalledReadersTest {
         }
     }
 
+    /** An index of either response would take more than the member's memory for responses. */
+    @Test
+    void transactionsNeedNoMemoryForEachKey() {
+        RequestOp.Builder filtered =
+                RequestOp.newBuilder().setRequestRange(SMALL.toBuilder().setMinModRevision(2));
+        TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(filtered).addSuccess(filtered);
+        assertThat(kv.txn(txn.build()).getResponsesList())
+                .extracting(response -> response.getResponseRange().getKvsCount())
+                .containsExactly(SMALL_KEYS, SMALL_KEYS);
+
+        txn.setSuccess(1, RequestOp.newBuilder().setRequestPut(SessionCalls.put("written", "v")));
+        assertThat(kv.txn(txn.build()).getResponses(0).getResponseRange().getKvsCount())
+                .isEqualTo(SMALL_KEYS);
+    }
+
     @Test
     void resultThatCanNeverFitNamesTheSetting() {
         RangeRequest sorted =
@@ -214,7 +229,7 @@ final class StalledReadersTest {
 
         TxnRequest write =
                 TxnRequest.newBuilder()
-                        .addSuccess(RequestOp.newBuilder().setRequestRange(SMALL))
+                        .addSuccess(RequestOp.newBuilder().setRequestRange(sorted))
                         .addSuccess(
                                 RequestOp.newBuilder().setRequestPut(SessionCalls.put("once", "v")))
                         .build();

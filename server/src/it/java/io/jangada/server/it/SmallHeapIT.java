@@ -30,7 +30,10 @@ import java.util.concurrent.TimeUnit;
 /** Valid requests whose results are larger than the heap stop no member. */
 @Tag("long")
 final class SmallHeapIT {
-    private static final int SMALL_KEYS = 20_000;
+    /** Read 127 times, these keys and values exceed the 2 GiB of a response. */
+    private static final int KEYS = 2_000;
+
+    private static final String VALUE = "v".repeat(9_000);
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
@@ -56,17 +59,17 @@ final class SmallHeapIT {
 
     @Test
     void putWith127RangesIsAppliedOnEveryMemberAndReplayed() {
-        for (int first = 0; first < SMALL_KEYS; first += 125) {
+        for (int first = 0; first < KEYS; first += 125) {
             Operation[] puts = new Operation[125];
             int offset = first;
-            Arrays.setAll(puts, i -> Operation.Put.of("small/" + (offset + i), "v"));
+            Arrays.setAll(puts, i -> Operation.Put.of("small/" + (offset + i), VALUE));
             assertThat(CLUSTER.client(0).txn(Operation.Txn.when().then(puts)).succeeded()).isTrue();
         }
         Operation[] operations = new Operation[128];
         Arrays.fill(operations, Operation.Get.of(Range.prefix("small/")));
         operations[0] = Operation.Put.of("written", "once");
 
-        // Each member reads about a million keys from its engine before the result is too large.
+        // Each member reads about 240,000 keys from its engine before the result is too large.
         Client patient = CLUSTER.client(0).withTimeout(Await.TIMEOUT);
         assertThatThrownBy(() -> patient.txn(Operation.Txn.when().then(operations)))
                 .hasMessageContaining("the write was applied");

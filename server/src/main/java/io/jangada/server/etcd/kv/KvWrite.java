@@ -72,7 +72,7 @@ final class KvWrite implements RequestExecutor.ResultHandler {
     @Override
     public void handle(Result.Answer result) {
         if (!KvResponder.isWhole(result)) {
-            responder.executor.readers().executor().execute(() -> stream(result));
+            responder.threadsFor(result).execute(() -> stream(result));
         } else if (DatabaseResultCodec.isWithoutResponse(result)) {
             reportWithoutResponse(result);
         } else if (!call.hasEnded()) {

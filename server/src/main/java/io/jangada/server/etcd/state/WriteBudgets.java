@@ -59,8 +59,9 @@ public final class WriteBudgets {
             return new ResultBudget(referencedBytesMax, keys, SCANNED_KEYS_MAX);
         }
         long keys = Math.max(GUARANTEED_KEYS, free / ResultSizeLimits.SORT_BYTES_PER_KEY);
-        return new ResultBudget(Long.MAX_VALUE, keys, SCANNED_KEYS_MAX)
-                .streamAbove(ResultSizeLimits.INLINE_BYTES_MAX)
+        return ResultSizeLimits.onDisk(SCANNED_KEYS_MAX)
+                .rescanAbove(Math.min(keys, ResultSizeLimits.UNRESERVED_KEYS))
+                .limitSortedKeys(keys)
                 .limitPreviousPairs(Math.max(ResultSizeLimits.INLINE_BYTES_MAX, free));
     }
 

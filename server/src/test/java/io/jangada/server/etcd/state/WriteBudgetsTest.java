@@ -3,6 +3,7 @@ package io.jangada.server.etcd.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.database.DatabaseResultCodec;
+import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
@@ -26,6 +27,9 @@ import java.util.stream.IntStream;
 final class WriteBudgetsTest {
     private static final Range ALL = Range.of(Span.ALL);
 
+    private static final Range SORTED =
+            ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
+
     private static Store filled(boolean onDisk, int keys, int valueBytes) {
         Store store =
                 onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
@@ -47,11 +51,11 @@ final class WriteBudgetsTest {
         Store store = filled(onDisk, 600, 0);
         long free = 700 * (onDisk ? ResultSizeLimits.SORT_BYTES_PER_KEY : 8);
         WriteBudgets budgets = new WriteBudgets(Long.MAX_VALUE, () -> free);
-        assertThat(fits(store, ALL, budgets.next(onDisk))).isTrue();
+        assertThat(fits(store, SORTED, budgets.next(onDisk))).isTrue();
         budgets.retain(store.range(ALL), onDisk);
-        assertThat(fits(store, ALL, budgets.next(onDisk))).isFalse();
+        assertThat(fits(store, SORTED, budgets.next(onDisk))).isFalse();
         budgets.endBatch();
-        assertThat(fits(store, ALL, budgets.next(onDisk))).isTrue();
+        assertThat(fits(store, SORTED, budgets.next(onDisk))).isTrue();
     }
 
     @Test
@@ -63,6 +67,18 @@ final class WriteBudgetsTest {
         assertThat(budget.isExceeded()).isFalse();
         assertThat(ResultMemory.hasStoredPairs(result)).isFalse();
         assertThat(DatabaseResultCodec.INSTANCE.isCacheable(result)).isTrue();
+    }
+
+    @Test
+    void rangesAndDeletedPairsNeedNoFreeMemory() {
+        Store store = filled(true, 1_500, 0);
+        ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
+        Txn txn = new Txn(List.of(), List.of(ALL, new DeleteRange(Span.ALL, true)), List.of());
+        Result result = store.apply(txn, Long.MAX_VALUE, budget);
+
+        assertThat(budget.isExceeded()).isFalse();
+        assertThat(ResultMemory.heapBytes(result, true)).isLessThan(2_000);
+        assertThat(result).isEqualTo(filled(false, 1_500, 0).apply(txn, Long.MAX_VALUE));
     }
 
     @Test
