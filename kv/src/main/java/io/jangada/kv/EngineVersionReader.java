@@ -93,6 +93,19 @@ final class EngineVersionReader implements VersionReader {
         return (KeyValue) version;
     }
 
+    @Override
+    public KeyValue loadReplaced(Version version, ResultBudget budget) {
+        StoredVersion stored = (StoredVersion) version;
+        if (!budget.isStreaming() || stored.isInline()) {
+            return load(stored);
+        }
+        Pin replaced = storage.retain(storage.completedRevision());
+        budget.addPin(replaced);
+        // A cached value is dropped, as the result would keep it after its eviction.
+        StoredValue value = new StoredValue(stored.with(null), storage.reader(replaced), replaced);
+        return Version.withValue(stored, Value.onDisk(value));
+    }
+
     private Value readValue(StoredVersion version) {
         int slot = cache.slotOf(version.key());
         HeadCache.Entry seen = cache.entry(slot);

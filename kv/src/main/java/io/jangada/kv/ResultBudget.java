@@ -31,10 +31,9 @@ public final class ResultBudget {
     private long sortedKeysMax = Long.MAX_VALUE;
     private long sortedKeys;
     private boolean sortLimitExceeded;
-    private long previousBytesLeft = Long.MAX_VALUE;
 
-    /** The lists that were created within this budget, and pin the store. */
-    private final List<StoredPairs> streamed = new ArrayList<>(0);
+    /** The pins of what the result has left on disk. */
+    private final List<Pin> pins = new ArrayList<>(0);
 
     /**
      * Creates a budget with three inclusive limits, none of which may be negative.
@@ -70,9 +69,10 @@ public final class ResultBudget {
     /**
      * Lets a store {@linkplain Store#isOnDisk on disk} leave pairs there: once the result has more
      * than {@code inlineBytes}, as {@link #bytesOf} counts them, the list being built and all later
-     * ones are {@link StoredPairs}. The caller must then {@linkplain StoredPairs#release release}
-     * the result, even if the budget is exceeded. The previous pair of a put is always read at
-     * once. This changes neither the contents of a result nor whether it exceeds the budget.
+     * ones are {@link StoredPairs}, and the previous values of puts {@linkplain
+     * StoredPairs#isStored are read when they are used}. The caller must then {@linkplain
+     * StoredPairs#release release} the result, even if the budget is exceeded. This changes neither
+     * the contents of a result nor whether it exceeds the budget.
      *
      * @return this budget
      */
@@ -122,20 +122,6 @@ public final class ResultBudget {
             throw new IllegalArgumentException(name + " must not be negative, was " + value);
         }
         return value;
-    }
-
-    /**
-     * Limits the previous pairs of puts together, which are never left on disk.
-     *
-     * @param bytesMax inclusive, as {@link #bytesOf} counts them
-     * @return this budget
-     */
-    public ResultBudget limitPreviousPairs(long bytesMax) {
-        if (bytesMax < 0) {
-            throw new IllegalArgumentException("bytesMax must not be negative, was " + bytesMax);
-        }
-        previousBytesLeft = bytesMax;
-        return this;
     }
 
     /**
@@ -195,13 +181,6 @@ public final class ResultBudget {
         return tryAdd(pair.key().size(), keyOnly ? 0 : Version.valueSize(pair));
     }
 
-    /** Counts the previous pair of a put; returns false if the result has no room for it. */
-    boolean tryAddPrevious(Version pair) {
-        previousBytesLeft -= SizeAccounting.OVERHEAD + pair.key().size() + Version.valueSize(pair);
-        exceeded |= previousBytesLeft < 0;
-        return tryAdd(pair, false);
-    }
-
     /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
     void requireRoomFor(long pairs) {
         exceeded |= pairs > keysMax - keys;
@@ -239,11 +218,11 @@ public final class ResultBudget {
         return isStreaming() && keys > rescanKeys;
     }
 
-    void addStreamed(StoredPairs pairs) {
-        streamed.add(pairs);
+    void addPin(Pin pin) {
+        pins.add(pin);
     }
 
-    /** Builds a result. If that throws, the budget is as before and no new list stays open. */
+    /** Builds a result. If that throws, the budget is as before and no new pin stays open. */
     Result rollBackOnFailure(Supplier<Result> request) {
         long bytesBefore = bytes;
         long keysBefore = keys;
@@ -251,7 +230,7 @@ public final class ResultBudget {
         long sortedBefore = sortedKeys;
         boolean exceededBefore = exceeded;
         boolean sortExceededBefore = sortLimitExceeded;
-        streamed.clear();
+        pins.clear();
         try {
             return request.get();
         } catch (RuntimeException failure) {
@@ -261,7 +240,7 @@ public final class ResultBudget {
             sortedKeys = sortedBefore;
             exceeded = exceededBefore;
             sortLimitExceeded = sortExceededBefore;
-            streamed.forEach(StoredPairs::close);
+            pins.forEach(Pin::close);
             throw failure;
         }
     }

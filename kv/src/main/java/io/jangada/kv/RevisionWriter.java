@@ -52,8 +52,8 @@ final class RevisionWriter {
                                 put.ignoreValue() ? versions.load(old).value() : put.value(),
                                 put.ignoreLease() ? old.lease() : put.lease());
         KeyValue prev =
-                put.prevKv() && old != null && budget.tryAddPrevious(old)
-                        ? versions.load(old)
+                put.prevKv() && old != null && budget.tryAdd(old, false)
+                        ? versions.loadReplaced(old, budget)
                         : null;
         write(history, version);
         return new Result.PutResult(currentRevision, prev);

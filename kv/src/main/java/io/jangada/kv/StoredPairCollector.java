@@ -95,9 +95,9 @@ final class StoredPairCollector implements PairCollector {
         if (!isStreamed()) {
             return loadAll();
         }
-        StoredPairs pairs = stream(storage.retain(revision));
-        budget.addStreamed(pairs);
-        return pairs;
+        Pin pin = storage.retain(revision);
+        budget.addPin(pin);
+        return stream(pin);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.AbstractList;
 import java.util.List;
 
@@ -36,16 +38,34 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
         this.pin = pin;
     }
 
-    /** Closes every list of this class in {@code result}, also in nested transactions. */
+    /**
+     * Returns whether the value of a put's previous pair is still on disk. Each use of the value,
+     * except of its size, then reads it as {@link #get} does, until the result is released.
+     */
+    public static boolean isStored(KeyValue previous) {
+        return previous.value().stored() != null;
+    }
+
+    /**
+     * Releases every list of this class and every {@linkplain #isStored stored value} in {@code
+     * result}, also in nested transactions.
+     */
     public static void release(Result result) {
         switch (result) {
             case Result.RangeResult range -> release(range.kvs());
             case Result.DeleteResult delete -> release(delete.prevs());
             case Result.TxnResult txn -> txn.results().forEach(StoredPairs::release);
-            case Result.PutResult ignored -> {}
+            case Result.PutResult put -> releaseValue(put.prev());
             case Result.CompactResult ignored -> {}
             case Result.Done ignored -> {}
             case Refusal ignored -> {}
+        }
+    }
+
+    private static void releaseValue(@Nullable KeyValue previous) {
+        StoredValue stored = previous == null ? null : previous.value().stored();
+        if (stored != null) {
+            stored.pin().close();
         }
     }
 

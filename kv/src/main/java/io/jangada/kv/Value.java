@@ -1,19 +1,25 @@
 package io.jangada.kv;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** An immutable value, possibly empty, ordered lexicographically by unsigned bytes. */
+/**
+ * An immutable value, possibly empty, ordered lexicographically by unsigned bytes. It is on the
+ * heap, unless a caller has asked for {@linkplain ResultBudget#streamAbove a streamed result}.
+ */
 public final class Value implements Comparable<Value> {
 
     /** The value of zero bytes. */
     public static final Value EMPTY = new Value(new byte[0]);
 
-    private final byte[] bytes;
+    /** A byte array or a {@link StoredValue}. A second field would enlarge every value. */
+    private final Object content;
 
-    private Value(byte[] bytes) {
-        this.bytes = bytes;
+    private Value(Object content) {
+        this.content = content;
     }
 
     /** Copies the remaining bytes of {@code source} without changing its position. */
@@ -37,38 +43,49 @@ public final class Value implements Comparable<Value> {
         return new Value(bytes);
     }
 
+    static Value onDisk(StoredValue stored) {
+        return new Value(stored);
+    }
+
+    /** Null if the bytes are on the heap. */
+    @Nullable StoredValue stored() {
+        return content instanceof StoredValue stored ? stored : null;
+    }
+
     /** The bytes themselves, which the caller must not modify. */
     byte[] array() {
-        return bytes;
+        return content instanceof byte[] bytes ? bytes : ((StoredValue) content).read();
     }
 
     /** The number of bytes. */
     public int size() {
-        return bytes.length;
+        return content instanceof byte[] bytes
+                ? bytes.length
+                : ((StoredValue) content).version().valueSize();
     }
 
     public boolean isEmpty() {
-        return bytes.length == 0;
+        return size() == 0;
     }
 
     /** A read-only view of all bytes. */
     public ByteBuffer buffer() {
-        return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
+        return ByteBuffer.wrap(array()).asReadOnlyBuffer();
     }
 
     @Override
     public int compareTo(Value other) {
-        return Arrays.compareUnsigned(bytes, other.bytes);
+        return Arrays.compareUnsigned(array(), other.array());
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Value value && Arrays.equals(bytes, value.bytes);
+        return other instanceof Value value && Arrays.equals(array(), value.array());
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        return Arrays.hashCode(array());
     }
 
     /**
@@ -76,6 +93,6 @@ public final class Value implements Comparable<Value> {
      */
     @Override
     public String toString() {
-        return new String(bytes, StandardCharsets.UTF_8);
+        return new String(array(), StandardCharsets.UTF_8);
     }
 }

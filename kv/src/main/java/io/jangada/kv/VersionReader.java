@@ -27,6 +27,14 @@ interface VersionReader {
     /** Returns {@code version} with its value. */
     KeyValue load(Version version);
 
+    /**
+     * Returns a version that the current command replaces, for its result. Where {@code budget}
+     * allows that, the value stays on disk until it is used. Only the writer may call this.
+     */
+    default KeyValue loadReplaced(Version version, ResultBudget budget) {
+        return load(version);
+    }
+
     /** The version or tombstone of the key at the revision before {@code change}, if any. */
     @Nullable Version before(Version change);
 

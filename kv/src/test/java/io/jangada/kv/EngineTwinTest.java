@@ -125,7 +125,8 @@ final class EngineTwinTest {
                         switch (random.nextInt(5)) {
                             case 0 -> requests.delete();
                             case 1 -> requests.range().at(0);
-                            default -> Put.of(put.key(), put.value());
+                            default ->
+                                    new Put(put.key(), put.value(), 0, put.prevKv(), false, false);
                         });
             }
             return operations;

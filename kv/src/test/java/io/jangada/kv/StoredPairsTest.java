@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 
 /** Large results of a store on an engine: sorted and returned without holding keys or values. */
@@ -154,6 +155,29 @@ final class StoredPairsTest {
         assertThat(((StoredPairs) ((DeleteResult) result.results().get(5)).prevs()).scanBytes())
                 .isPositive();
         assertThat(result).isEqualTo(apply(heap, txn));
+    }
+
+    @Test
+    void previousValuesOfPutsAreReadWhenTheyAreUsed() {
+        Value large = Value.of("v".repeat(2_000));
+        apply(disk, Put.of(Key.of("a"), large));
+        Put put = new Put(Key.of("a"), Value.EMPTY, 0, true, false, false);
+        Result.PutResult result = (Result.PutResult) disk.apply(put, QUOTA, streaming());
+        KeyValue previous = Objects.requireNonNull(result.prev());
+        apply(disk, StoreFixtures.put("later", ""));
+        apply(disk, new Compact(disk.revision()));
+        disk.commit(new WriteBatch());
+        collectAllGarbage(disk);
+        engine.calls.clear();
+
+        assertThat(StoredPairs.isStored(previous)).isTrue();
+        assertThat(previous.value().size()).isEqualTo(2_000);
+        assertThat(engine.calls).isEmpty();
+        assertThat(previous.value()).isEqualTo(large);
+        StoredPairs.release(result);
+        assertThatThrownBy(previous.value()::buffer).isInstanceOf(IllegalStateException.class);
+        collectAllGarbage(disk);
+        assertThat(engine.keys(Table.VALUES)).isEmpty();
     }
 
     @Test

@@ -5,6 +5,9 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
+import io.jangada.kv.Value;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -46,6 +49,10 @@ public final class ResultMemory {
             }
             return sum;
         }
+        KeyValue previous = storedPrevious(result);
+        if (previous != null) {
+            return ANSWER_BYTES + ResultBudget.bytesOf(result) - previous.value().size();
+        }
         List<KeyValue> pairs = pairs(result);
         if (pairs instanceof StoredPairs stored) {
             return ANSWER_BYTES + stored.heapBytes();
@@ -69,7 +76,7 @@ public final class ResultMemory {
     public static boolean hasStoredPairs(Result result) {
         return result instanceof Result.TxnResult txn
                 ? txn.results().stream().anyMatch(ResultMemory::hasStoredPairs)
-                : pairs(result) instanceof StoredPairs;
+                : pairs(result) instanceof StoredPairs || storedPrevious(result) != null;
     }
 
     /** Returns a copy with all pairs on the heap. It may wait for the disk. */
@@ -89,8 +96,28 @@ public final class ResultMemory {
                             txn.revision(),
                             txn.succeeded(),
                             txn.results().stream().map(ResultMemory::load).toList());
-            case Result.PutResult _, Result.CompactResult _, Result.Done _ -> result;
+            case Result.PutResult put -> {
+                KeyValue stored = storedPrevious(put);
+                yield stored == null ? put : new Result.PutResult(put.revision(), load(stored));
+            }
+            case Result.CompactResult _, Result.Done _ -> result;
         };
+    }
+
+    private static KeyValue load(KeyValue stored) {
+        return new KeyValue(
+                stored.key(),
+                stored.createRevision(),
+                stored.modRevision(),
+                stored.version(),
+                Value.copyOf(stored.value().buffer()),
+                stored.lease());
+    }
+
+    /** Returns the previous pair of a put if its value is on disk, and otherwise null. */
+    private static @Nullable KeyValue storedPrevious(Result result) {
+        KeyValue previous = result instanceof Result.PutResult put ? put.prev() : null;
+        return previous != null && StoredPairs.isStored(previous) ? previous : null;
     }
 
     private static List<KeyValue> pairs(Result result) {

@@ -61,8 +61,7 @@ public final class WriteBudgets {
         long keys = Math.max(GUARANTEED_KEYS, free / ResultSizeLimits.SORT_BYTES_PER_KEY);
         return ResultSizeLimits.onDisk(SCANNED_KEYS_MAX)
                 .rescanAbove(Math.min(keys, ResultSizeLimits.UNRESERVED_KEYS))
-                .limitSortedKeys(keys)
-                .limitPreviousPairs(Math.max(ResultSizeLimits.INLINE_BYTES_MAX, free));
+                .limitSortedKeys(keys);
     }
 
     /** Counts {@code result} until the batch ends. */

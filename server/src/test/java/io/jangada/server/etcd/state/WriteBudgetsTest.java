@@ -92,21 +92,29 @@ final class WriteBudgetsTest {
     }
 
     @Test
-    void previousValuesOfPutsFillTheBatchAndTheFreeMemory() {
-        Store store = filled(true, 6, 1 << 20);
+    void previousValuesOfPutsNeedNoFreeMemory() {
+        ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
+        Result result = filled(true, 6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE, budget);
+
+        assertThat(budget.isExceeded()).isFalse();
+        assertThat(ResultMemory.heapBytes(result, true)).isLessThan(4_000);
+        assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
+        Result loaded = ResultMemory.load((Result.Answer) result);
+        StoredPairs.release(result); // A read would now throw.
+        assertThat(DatabaseResultCodec.INSTANCE.isCacheable(result)).isFalse();
+        Result expected = filled(false, 6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE);
+        assertThat(loaded.equals(expected)).isTrue();
+    }
+
+    @Test
+    void loadedResultsFillTheBatch() {
+        Result result = filled(true, 2, 1 << 20).range(ALL);
         WriteBudgets budgets = new WriteBudgets(0, () -> 4 << 20);
 
-        ResultBudget first = budgets.next(true);
-        budgets.retain(store.apply(overwrite(0, 2), Long.MAX_VALUE, first), true);
-        assertThat(first.isExceeded()).isFalse();
+        budgets.retain(result, true);
         assertThat(budgets.isBatchFull()).isTrue();
         budgets.endBatch();
         assertThat(budgets.isBatchFull()).isFalse();
-
-        ResultBudget second = budgets.next(true);
-        Result incomplete = store.apply(overwrite(2, 6), Long.MAX_VALUE, second);
-        assertThat(second.isExceeded()).isTrue();
-        assertThat(ResultBudget.bytesOf(incomplete)).isLessThan(4 << 20);
     }
 
     private static Txn overwrite(int from, int to) {
