@@ -29,9 +29,10 @@ final class ParkedEventOrders implements StoreRestorer.EventOrderQueue {
 
     @Override
     public void add(EventOrder order) {
-        ByteBuffer value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES * order.ranks().size());
+        ByteBuffer value =
+                ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES * order.runs().size());
         value.putLong(order.revision());
-        order.ranks().forEach(value::putInt);
+        order.runs().forEach(run -> value.putInt(run.firstRank()).putInt(run.length()));
         batch.put(Table.METADATA, key(count++), value.array());
         writeIfFull();
     }
@@ -55,11 +56,11 @@ final class ParkedEventOrders implements StoreRestorer.EventOrderQueue {
 
     private static EventOrder decode(ByteBuffer value) {
         long revision = value.getLong();
-        List<Integer> ranks = new ArrayList<>();
+        List<EventOrder.Run> runs = new ArrayList<>();
         while (value.hasRemaining()) {
-            ranks.add(value.getInt());
+            runs.add(new EventOrder.Run(value.getInt(), value.getInt()));
         }
-        return new EventOrder(revision, ranks);
+        return new EventOrder(revision, runs);
     }
 
     private static byte[] key(long number) {

@@ -90,6 +90,9 @@ final class StoreSnapshotReader {
         if (preamble == StoreSnapshotWriter.EVENT_ORDER) {
             from.oneByte();
             sink.eventOrder(readEventOrder(from));
+        } else if (preamble == StoreSnapshotWriter.EVENT_ORDER_RUNS) {
+            from.oneByte();
+            sink.eventOrder(readEventOrderRuns(from));
         } else if (preamble == StoreSnapshotWriter.AUTH) {
             from.oneByte();
             authRead = true;
@@ -111,11 +114,30 @@ final class StoreSnapshotReader {
     private static EventOrder readEventOrder(FieldDecoder from) {
         long revision = from.signed();
         int count = from.count();
+        if (count > StoreSnapshotWriter.LISTED_RANKS_MAX) {
+            throw from.malformed("an event order lists " + count + " ranks instead of runs");
+        }
         List<Integer> ranks = new ArrayList<>();
         while (ranks.size() < count) {
             ranks.add(Math.clamp(from.unsigned(), -1, count));
         }
-        return new EventOrder(revision, ranks);
+        return EventOrder.ofRanks(revision, ranks);
+    }
+
+    private static EventOrder readEventOrderRuns(FieldDecoder from) {
+        long revision = from.signed();
+        int count = from.count();
+        List<EventOrder.Run> runs = new ArrayList<>();
+        while (runs.size() < count) {
+            int firstRank = Math.clamp(from.unsigned(), -1, Integer.MAX_VALUE);
+            int length = Math.clamp(from.unsigned(), -1, Integer.MAX_VALUE);
+            runs.add(new EventOrder.Run(firstRank, length));
+        }
+        EventOrder order = new EventOrder(revision, runs);
+        if (order.runs().size() != count || order.size() <= StoreSnapshotWriter.LISTED_RANKS_MAX) {
+            throw from.malformed("the runs of an event order are not in their canonical form");
+        }
+        return order;
     }
 
     private void readHeader(FieldDecoder from) {

@@ -9,6 +9,8 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.stream.IntStream;
+
 /**
  * Encodes the records of a store snapshot into a buffer that the caller drains piece by piece.
  * {@code database/DESIGN.md} gives the format.
@@ -26,6 +28,12 @@ final class StoreSnapshotWriter {
     /** The first byte of an event order record. Version 0.4.0 cannot read these. */
     static final int EVENT_ORDER = 4;
 
+    /** The first byte of an event order record that lists runs of ranks. */
+    static final int EVENT_ORDER_RUNS = 5;
+
+    /** The order of a revision with more events is written as runs. */
+    static final int LISTED_RANKS_MAX = 4096;
+
     static final int FULL = 1;
     static final int DELETION = 1;
     static final int SAME_KEY = 2;
@@ -38,10 +46,18 @@ final class StoreSnapshotWriter {
     /** Event orders precede all other records. */
     void eventOrder(EventOrder order) {
         int start = to.beginRecord();
-        to.oneByte(EVENT_ORDER);
+        boolean asRuns = order.size() > LISTED_RANKS_MAX;
+        to.oneByte(asRuns ? EVENT_ORDER_RUNS : EVENT_ORDER);
         to.signed(order.revision());
-        to.unsigned(order.ranks().size());
-        order.ranks().forEach(to::unsigned);
+        to.unsigned(asRuns ? order.runs().size() : order.size());
+        for (EventOrder.Run run : order.runs()) {
+            if (asRuns) {
+                to.unsigned(run.firstRank());
+                to.unsigned(run.length());
+            } else {
+                IntStream.range(0, run.length()).forEach(i -> to.unsigned(run.firstRank() + i));
+            }
+        }
         to.endRecord(start);
     }
 

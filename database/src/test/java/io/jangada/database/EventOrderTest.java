@@ -165,6 +165,58 @@ class EventOrderTest {
     }
 
     @Test
+    void orderOfALargeDeletionTakesAFewBytes() {
+        database.clusterVersionRaised(2);
+        for (int i = 0; i < 5_000; i++) {
+            write(database, "k" + i);
+        }
+        apply(
+                database,
+                new Txn(
+                        List.of(),
+                        List.of(
+                                Put.of(Key.of("z"), Value.of("v")),
+                                new DeleteRange(Span.of(Key.of("k3")), false),
+                                new DeleteRange(Span.prefix(Key.of("k")), false)),
+                        List.of()));
+
+        int firstRecordBytes = pieces(database.snapshot()).getFirst().buffer().getInt();
+        assertThat(firstRecordBytes).isLessThan(32);
+        assertThat(clusterVersionOfSnapshot(database)).isEqualTo(2);
+        assertThat(watch(restore(database.snapshot()))).isEqualTo(watch(database));
+    }
+
+    @Test
+    void rejectsRunsThatAreInvalidOrNotCanonical() {
+        readRuns(1, 4_096, 0, 1);
+        assertThatThrownBy(() -> readRuns(1, 4_095, 0, 1)).hasMessageContaining("canonical");
+        assertThatThrownBy(() -> readRuns(1, 9, 10, 5_000, 0, 1)).hasMessageContaining("canonical");
+        assertThatThrownBy(() -> readRuns(1, 5_000, 0, 2)).hasMessageContaining("permutation");
+        assertThatThrownBy(() -> readRuns(1, 5_000, 0, 1, 5_001, 0))
+                .hasMessageContaining("permutation");
+        assertThatThrownBy(() -> readRuns(1, 1L << 40, 0, 1)).hasMessageContaining("permutation");
+
+        EventOrder huge =
+                new EventOrder(
+                        2, List.of(new EventOrder.Run(1, 2_000_000_000), new EventOrder.Run(0, 1)));
+        assertThatThrownBy(() -> assemble(-1, huge)).hasMessageContaining("events, expected 3");
+    }
+
+    /** Reads a record with the first rank and the length of each run. */
+    private static void readRuns(long... numbers) {
+        FieldEncoder to = new FieldEncoder();
+        int start = to.beginRecord();
+        to.oneByte(StoreSnapshotWriter.EVENT_ORDER_RUNS);
+        to.signed(2);
+        to.unsigned(numbers.length / 2);
+        for (long number : numbers) {
+            to.unsigned(number);
+        }
+        to.endRecord(start);
+        new Inspection().take(to.bytes());
+    }
+
+    @Test
     void bumpedSnapshotDropsOrdersWithTheHistory() {
         database.clusterVersionRaised(2);
         write(database, "b", "a");
@@ -177,19 +229,19 @@ class EventOrderTest {
 
     @Test
     void rejectsOrdersThatNoStoreProduces() {
-        assertThatThrownBy(() -> new EventOrder(2, List.of(1, 1)))
+        assertThatThrownBy(() -> EventOrder.ofRanks(2, List.of(1, 1)))
                 .hasMessageContaining("permutation");
-        assertThatThrownBy(() -> new EventOrder(2, List.of(2, 0)))
+        assertThatThrownBy(() -> EventOrder.ofRanks(2, List.of(2, 0)))
                 .hasMessageContaining("permutation");
-        assertThatThrownBy(() -> new EventOrder(2, List.of(0, 1)))
+        assertThatThrownBy(() -> EventOrder.ofRanks(2, List.of(0, 1)))
                 .hasMessageContaining("key order");
-        assertThatThrownBy(() -> assemble(-1, new EventOrder(2, List.of(1, 0))))
+        assertThatThrownBy(() -> assemble(-1, EventOrder.ofRanks(2, List.of(1, 0))))
                 .hasMessageContaining("has 2 events, expected 3");
-        assertThatThrownBy(() -> assemble(-1, new EventOrder(2, List.of(2, 1, 0))))
+        assertThatThrownBy(() -> assemble(-1, EventOrder.ofRanks(2, List.of(2, 1, 0))))
                 .hasMessageContaining("two versions of one key");
-        assertThatThrownBy(() -> assemble(2, new EventOrder(1, List.of(1, 0))))
+        assertThatThrownBy(() -> assemble(2, EventOrder.ofRanks(1, List.of(1, 0))))
                 .hasMessageContaining("compacted");
-        EventOrder valid = new EventOrder(2, List.of(2, 0, 1));
+        EventOrder valid = EventOrder.ofRanks(2, List.of(2, 0, 1));
         assertThatThrownBy(() -> assemble(-1, valid, valid)).hasMessageContaining("out of order");
     }
 

@@ -22,7 +22,7 @@ final class ParkedEventOrdersTest {
             List<EventOrder> orders = new ArrayList<>();
             for (int revision = 2; revision < 2_500; revision++) {
                 orders.add(
-                        new EventOrder(
+                        EventOrder.ofRanks(
                                 revision, revision % 2 == 0 ? List.of(1, 0) : List.of(1, 2, 0)));
                 parked.add(orders.getLast());
             }

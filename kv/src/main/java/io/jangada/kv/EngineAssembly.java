@@ -64,9 +64,9 @@ final class EngineAssembly implements Assembly.Target {
     /** Parks the order in the engine, as the versions of its revision may not have arrived. */
     @Override
     public void add(EventOrder order) {
-        RecordOutput out = new RecordOutput(Long.BYTES + order.ranks().size());
+        RecordOutput out = new RecordOutput(Long.BYTES + 2 * order.runs().size());
         out.putLong(order.revision());
-        order.ranks().forEach(rank -> out.putVarint(rank));
+        order.runs().forEach(run -> out.putVarint(run.firstRank()).putVarint(run.length()));
         buffer.put(Table.METADATA, Records.eventOrderKey(order.revision()), out.toArray());
         buffer.writeIfFull();
     }
@@ -95,7 +95,7 @@ final class EngineAssembly implements Assembly.Target {
                 EventOrder order = decodeOrder(record.value());
                 rearrange(order);
                 buffer.delete(Table.METADATA, record.key());
-                done += order.ranks().size();
+                done += order.size();
             }
         }
         // The compact revision may have no change; any other gap is rejected by the caller.
@@ -114,11 +114,11 @@ final class EngineAssembly implements Assembly.Target {
     private EventOrder decodeOrder(byte[] record) {
         RecordInput in = corruption.input(record, "an event order");
         long orderRevision = in.getLong();
-        List<Integer> ranks = new ArrayList<>();
+        List<EventOrder.Run> runs = new ArrayList<>();
         while (in.hasRemaining()) {
-            ranks.add(in.getSize());
+            runs.add(new EventOrder.Run(in.getSize(), in.getSize()));
         }
-        return new EventOrder(orderRevision, ranks);
+        return new EventOrder(orderRevision, runs);
     }
 
     /**
@@ -126,30 +126,37 @@ final class EngineAssembly implements Assembly.Target {
      * a version is looked up by its id.
      */
     private void rearrange(EventOrder order) {
-        int[] positionOf = new int[order.ranks().size()];
-        for (int position = 0; position < positionOf.length; position++) {
-            positionOf[order.ranks().get(position)] = position;
-        }
         Position firstCopy = new Position(order.revision(), Records.FIRST_COPY_SLOT);
         RecordCursor byKey =
                 cursor(Table.CHANGES, Position.startOf(order.revision()).key(), firstCopy.key());
-        int rank = 0;
+        long events = 0;
+        long lastPosition = -1;
         boolean swapped = false;
-        for (RecordCursor.Entry record = byKey.poll(); record != null; record = byKey.poll()) {
-            if (rank < positionOf.length) {
+        for (EventOrder.PlacedRun run : order.inKeyOrder()) {
+            for (long position = run.position();
+                    position < run.position() + run.length();
+                    position++) {
+                RecordCursor.Entry record = byKey.poll();
+                if (record == null) {
+                    break;
+                }
                 Change change = records.change(records.position(record.key()), record.value());
                 StoredVersion replaced = change.replaced();
                 swapped |=
                         replaced != null
                                 && replaced.modRevision() == order.revision()
-                                && positionOf[rank] < positionOf[rank - 1];
-                Position copy = new Position(order.revision(), firstCopy.slot() + positionOf[rank]);
+                                && position < lastPosition;
+                Position copy = new Position(order.revision(), firstCopy.slot() + position);
                 buffer.put(Table.CHANGES, copy.key(), record.value());
                 buffer.writeIfFull();
+                lastPosition = position;
+                events++;
             }
-            rank++;
         }
-        order.requireEvents(rank);
+        while (byKey.poll() != null) {
+            events++;
+        }
+        order.requireEvents(events);
         if (swapped) {
             throw order.swapsVersions();
         }

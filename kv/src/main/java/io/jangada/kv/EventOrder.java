@@ -11,28 +11,86 @@ import java.util.stream.IntStream;
  * The order of the events of one revision, where it is not key order. A snapshot lists versions by
  * key, so it needs this to restore the order in which a transaction wrote them.
  *
- * @param ranks for each event in turn, the position of its key among the revision's keys, from 0
+ * <p>An event's <em>rank</em> is the position of its key among the revision's keys, from 0. The
+ * ranks are run-length encoded. An operation writes its keys in ascending order, so there are at
+ * most two runs for each operation, however many keys it deletes.
+ *
+ * @param runs the ranks of the events in turn; adjacent runs that continue each other are joined
  */
-public record EventOrder(long revision, List<Integer> ranks) {
+public record EventOrder(long revision, List<Run> runs) {
+
+    /** {@code length} successive events, whose ranks count up from {@code firstRank}. */
+    public record Run(int firstRank, int length) {}
+
+    /** A run, and the position of its first event. */
+    record PlacedRun(long position, int firstRank, int length) {}
+
+    /** Derives an order from the positions of a revision's events, which arrive in key order. */
+    public static final class Builder {
+        private final List<PlacedRun> finished = new ArrayList<>();
+        private long runPosition;
+        private int runLength;
+        private int events;
+
+        /** Creates a builder without events. */
+        public Builder() {}
+
+        /** Adds the next event in key order. Positions must be distinct, and may have gaps. */
+        public void add(long position) {
+            if (position != runPosition + runLength) {
+                finishRun();
+                runPosition = position;
+            }
+            runLength++;
+            events = Math.incrementExact(events);
+        }
+
+        private void finishRun() {
+            if (runLength > 0) {
+                finished.add(new PlacedRun(runPosition, events - runLength, runLength));
+                runLength = 0;
+            }
+        }
+
+        /** Returns the order of the added events; null if it is key order. */
+        public @Nullable EventOrder build(long revision) {
+            finishRun();
+            List<Run> runs =
+                    join(
+                            finished.stream()
+                                    .sorted(Comparator.comparingLong(PlacedRun::position))
+                                    .map(run -> new Run(run.firstRank(), run.length()))
+                                    .toList());
+            return runs.size() < 2 ? null : new EventOrder(revision, runs);
+        }
+    }
 
     /**
-     * @throws IllegalArgumentException if {@code ranks} is not a permutation, or is ascending
+     * @throws IllegalArgumentException if the ranks are not a permutation, or are ascending
      */
     public EventOrder {
-        ranks = List.copyOf(ranks);
-        boolean[] seen = new boolean[ranks.size()];
-        boolean ascending = true;
-        for (int position = 0; position < seen.length; position++) {
-            int rank = ranks.get(position);
-            if (rank < 0 || rank >= seen.length || seen[rank]) {
+        long nextRank = 0;
+        for (PlacedRun run : inKeyOrder(runs)) {
+            if (run.firstRank() != nextRank
+                    || run.length() <= 0
+                    || nextRank + run.length() > Integer.MAX_VALUE) {
                 throw invalid(revision, "is not a permutation");
             }
-            seen[rank] = true;
-            ascending &= rank == position;
+            nextRank += run.length();
         }
-        if (ascending) {
+        runs = join(runs);
+        if (runs.size() < 2) {
             throw invalid(revision, "is key order, which is never recorded");
         }
+    }
+
+    /**
+     * Returns the order with the given rank for each event in turn.
+     *
+     * @throws IllegalArgumentException if {@code ranks} is not a permutation, or is ascending
+     */
+    public static EventOrder ofRanks(long revision, List<Integer> ranks) {
+        return new EventOrder(revision, ranks.stream().map(rank -> new Run(rank, 1)).toList());
     }
 
     /** Returns the order of {@code events}, which share one revision; null if it is key order. */
@@ -40,16 +98,12 @@ public record EventOrder(long revision, List<Integer> ranks) {
         if (isKeyOrder(events)) {
             return null;
         }
-        List<Integer> byKey =
-                IntStream.range(0, events.size())
-                        .boxed()
-                        .sorted(Comparator.comparing(position -> events.get(position).key()))
-                        .toList();
-        Integer[] ranks = new Integer[events.size()];
-        for (int rank = 0; rank < ranks.length; rank++) {
-            ranks[byKey.get(rank)] = rank;
-        }
-        return new EventOrder(events.getFirst().modRevision(), List.of(ranks));
+        Builder order = new Builder();
+        IntStream.range(0, events.size())
+                .boxed()
+                .sorted(Comparator.comparing(position -> events.get(position).key()))
+                .forEachOrdered(position -> order.add(position));
+        return order.build(events.getFirst().modRevision());
     }
 
     private static boolean isKeyOrder(List<KeyValue> events) {
@@ -61,12 +115,50 @@ public record EventOrder(long revision, List<Integer> ranks) {
         return true;
     }
 
+    private static List<Run> join(List<Run> runs) {
+        List<Run> joined = new ArrayList<>();
+        for (Run run : runs) {
+            Run last = joined.isEmpty() ? null : joined.getLast();
+            if (last != null && last.firstRank() + last.length() == run.firstRank()) {
+                joined.set(
+                        joined.size() - 1, new Run(last.firstRank(), last.length() + run.length()));
+            } else {
+                joined.add(run);
+            }
+        }
+        return List.copyOf(joined);
+    }
+
+    /** The runs with their positions, ordered by rank. */
+    List<PlacedRun> inKeyOrder() {
+        return inKeyOrder(runs);
+    }
+
+    private static List<PlacedRun> inKeyOrder(List<Run> runs) {
+        List<PlacedRun> placed = new ArrayList<>(runs.size());
+        long position = 0;
+        for (Run run : runs) {
+            placed.add(new PlacedRun(position, run.firstRank(), run.length()));
+            position += run.length();
+        }
+        placed.sort(Comparator.comparingInt(PlacedRun::firstRank));
+        return placed;
+    }
+
+    /** The number of events. */
+    public int size() {
+        return runs.stream().mapToInt(Run::length).sum();
+    }
+
     /** Rearranges the events of the revision, which are in key order, into this order. */
     void rearrange(List<KeyValue> events) {
         requireEvents(events.size());
         List<KeyValue> byKey = new ArrayList<>(events);
-        for (int position = 0; position < byKey.size(); position++) {
-            events.set(position, byKey.get(ranks.get(position)));
+        int position = 0;
+        for (Run run : runs) {
+            for (int i = 0; i < run.length(); i++) {
+                events.set(position++, byKey.get(run.firstRank() + i));
+            }
         }
         if (!equals(of(events))) {
             throw swapsVersions();
@@ -75,8 +167,8 @@ public record EventOrder(long revision, List<Integer> ranks) {
 
     /** Checks that this order is for a revision of {@code count} events. */
     void requireEvents(long count) {
-        if (count != ranks.size()) {
-            throw invalid(revision, "has " + ranks.size() + " events, expected " + count);
+        if (count != size()) {
+            throw invalid(revision, "has " + size() + " events, expected " + count);
         }
     }
 

@@ -4,10 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
@@ -38,7 +35,6 @@ final class KeyOrderMerge {
 
     private final PriorityQueue<Run> runs = new PriorityQueue<>(1, ORDER);
     private final long revision;
-    private final long size;
 
     /** Moves {@code changes}, which must be at the first change of a revision, past the last. */
     KeyOrderMerge(ChangeCursor changes) {
@@ -57,7 +53,6 @@ final class KeyOrderMerge {
             last = change.key();
             changes.advance();
         }
-        size = position;
         runs.forEach(each -> each.cursor.shareReadAhead(runs.size()));
     }
 
@@ -86,22 +81,12 @@ final class KeyOrderMerge {
         if (runs.size() == 1) {
             return null;
         }
-        int[] rankAt = new int[Math.toIntExact(size)];
-        Arrays.fill(rankAt, -1);
-        int count = 0;
+        EventOrder.Builder order = new EventOrder.Builder();
         for (Version change = peek(); change != null; change = advance()) {
             if (included.test(change)) {
-                rankAt[(int) runs.element().position] = count++;
+                order.add(runs.element().position);
             }
         }
-        List<Integer> ranks = new ArrayList<>(count);
-        boolean ascending = true;
-        for (int rank : rankAt) {
-            if (rank >= 0) {
-                ascending &= rank == ranks.size();
-                ranks.add(rank);
-            }
-        }
-        return ascending ? null : new EventOrder(revision, ranks);
+        return order.build(revision);
     }
 }

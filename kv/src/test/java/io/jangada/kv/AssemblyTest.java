@@ -150,7 +150,7 @@ class AssemblyTest {
     private void assertOrderRejected(String why, long revision, Integer... ranks) {
         Assembly assembly = start(2, -1);
         List.of(live("a", 2, 2, 1), live("a", 2, 2, 2), live("b", 2, 2, 1)).forEach(assembly::add);
-        assembly.add(new EventOrder(revision, List.of(ranks)));
+        assembly.add(EventOrder.ofRanks(revision, List.of(ranks)));
         assertThatThrownBy(assembly::end)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);

@@ -144,10 +144,8 @@ final class EngineStoreTest {
 
         Span upperHalf = Span.from(Key.of("k101000"));
         apply(store, txn(DeleteRange.of(upperHalf), DeleteRange.of(Span.ALL)));
-        assertThat(SnapshotContents.of(store).orders().getFirst().ranks())
-                .hasSize(2_000)
-                .startsWith(1_000, 1_001)
-                .endsWith(998, 999);
+        assertThat(SnapshotContents.of(store).orders().getFirst().runs())
+                .containsExactly(new EventOrder.Run(1_000, 1_000), new EventOrder.Run(0, 1_000));
         store.sortPastEventsByKey();
         assertThat(SnapshotContents.of(store).revisions().getLast().stream().map(KeyValue::key))
                 .hasSize(2_000)

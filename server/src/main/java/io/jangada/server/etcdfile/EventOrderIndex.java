@@ -8,13 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
-import java.util.stream.LongStream;
 
-/**
- * Derives the order of the events in each revision from versions that arrive in key order. Only a
- * revision whose events are not in key order takes memory, a few numbers for each event.
- */
+/** Derives the order of the events in each revision from versions that arrive in key order. */
 final class EventOrderIndex implements AutoCloseable {
     private static final int POSITION_OFFSET = 2 * Long.BYTES;
 
@@ -72,33 +67,12 @@ final class EventOrderIndex implements AutoCloseable {
         }
 
         private @Nullable EventOrder readRevision(long revision) {
-            // Counting the events that are in place keeps a large range deletion out of memory.
-            long inPlace = 0;
-            LongStream.Builder others = null;
-            for (; event != null && event.getLong(0) == revision; advance()) {
-                long position = event.getLong(POSITION_OFFSET);
-                if (others == null && position == inPlace) {
-                    inPlace++;
-                } else {
-                    others = (others == null ? LongStream.builder() : others).add(position);
-                }
-            }
-            if (others == null) {
-                return null;
-            }
-            long[] positions =
-                    LongStream.concat(LongStream.range(0, inPlace), others.build()).toArray();
             // At the compact revision, the positions of discarded versions are missing.
-            long[] ascending = positions.clone();
-            Arrays.sort(ascending);
-            if (Arrays.equals(positions, ascending)) {
-                return null;
+            EventOrder.Builder order = new EventOrder.Builder();
+            for (; event != null && event.getLong(0) == revision; advance()) {
+                order.add(event.getLong(POSITION_OFFSET));
             }
-            Integer[] ranks = new Integer[positions.length];
-            for (int rank = 0; rank < ranks.length; rank++) {
-                ranks[Arrays.binarySearch(ascending, positions[rank])] = rank;
-            }
-            return new EventOrder(revision, List.of(ranks));
+            return order.build(revision);
         }
     }
 }
