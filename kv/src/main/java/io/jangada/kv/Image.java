@@ -30,6 +30,9 @@ public final class Image implements AutoCloseable {
     private final boolean readsValues;
     private final Iterator<? extends KeyVersions> histories;
 
+    /** Null on the heap. */
+    private final @Nullable ValueScanner values;
+
     /** The remaining versions of the current key. */
     private Iterator<? extends Version> versions = Collections.emptyIterator();
 
@@ -64,6 +67,8 @@ public final class Image implements AutoCloseable {
         this.revision = revision;
         this.full = full;
         this.leases = leases;
+        this.values =
+                reader instanceof EngineVersionReader engine ? new ValueScanner(engine) : null;
         this.histories = reader.in(Span.from(Key.EMPTY)).iterator();
     }
 
@@ -136,9 +141,12 @@ public final class Image implements AutoCloseable {
     }
 
     private KeyValue load(Version version) {
-        return !readsValues && version instanceof StoredVersion stored
-                ? Version.withValue(stored, Value.wrap(new byte[stored.valueSize()]))
-                : reader.load(version);
+        if (values == null || !(version instanceof StoredVersion stored)) {
+            return reader.load(version);
+        }
+        return readsValues
+                ? values.load(stored)
+                : Version.withValue(stored, Value.wrap(new byte[stored.valueSize()]));
     }
 
     /**

@@ -69,6 +69,30 @@ final class EngineStoreTest {
     }
 
     @Test
+    void snapshotScansValuesThatItNeedsInTheOrderOfTheirIds() {
+        List<Value> values = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            values.add(Value.of(i % 3 == 0 ? "small" + i : LARGE + i));
+            apply(store, Put.of(Key.of("k" + (9_999 - i)), values.getLast()));
+        }
+        commit();
+        restart();
+
+        try (Image image = store.snapshot()) {
+            values.forEach(
+                    value -> assertThat(image.nextByRevision()).returns(value, KeyValue::value));
+            assertThat(engine.calls)
+                    .filteredOn(call -> call.endsWith("VALUES"))
+                    .hasSizeLessThan(100);
+
+            engine.calls.clear();
+            values.reversed()
+                    .forEach(value -> assertThat(image.next()).returns(value, KeyValue::value));
+            assertThat(engine.calls).doesNotContain("scan VALUES");
+        }
+    }
+
+    @Test
     void readsFillTheCache() {
         puts(store, "a", LARGE);
         commit();
