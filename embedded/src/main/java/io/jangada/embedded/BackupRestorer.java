@@ -52,6 +52,7 @@ final class BackupRestorer {
         BackupReport report = BackupReport.of(file);
         BackupInfo backup = report.requireSound();
         checkMatchesSettings(backup);
+        requireRoom(backup.stateBytes(), freeBytes());
         if (!(machine
                 instanceof DurableStateMachine)) { // A trial would fill the machine's own files.
             report.loadInto(machine).requireSound();
@@ -82,6 +83,30 @@ final class BackupRestorer {
                                 .formatted(directory));
             }
         }
+    }
+
+    /** Refuses a state that exceeds the size limit of a snapshot, or the free space. */
+    static void requireRoom(long stateBytes, long freeBytes) throws IOException {
+        if (stateBytes > Seed.STATE_BYTES_MAX) {
+            throw new IOException(
+                    "the backup's state has %d bytes, but a restore takes at most %d"
+                            .formatted(stateBytes, Seed.STATE_BYTES_MAX));
+        }
+        if (stateBytes > freeBytes) {
+            throw new IOException(
+                    "the directory's disk has %d bytes free, but the restore needs %d"
+                            .formatted(freeBytes, stateBytes));
+        }
+    }
+
+    private long freeBytes() {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.isDirectory(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        // Some network file systems report no size at all.
+        boolean known = existing.toFile().getTotalSpace() > 0;
+        return known ? existing.toFile().getUsableSpace() : Long.MAX_VALUE;
     }
 
     private void checkMatchesSettings(BackupInfo backup) throws IOException {

@@ -8,6 +8,7 @@ import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.embedded.internal.backup.BackupHeader;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.node.Image;
+import io.jangada.node.Seed;
 import io.jangada.node.storage.Finding;
 import io.jangada.raft.Bytes;
 
@@ -95,6 +96,17 @@ final class RestoreRefusalTest {
         assertRefused(cluster.founder(1, 1), "Counter cannot load the state");
         assertThat(OfflineTools.verifyBackup(file).isSound()).isTrue();
         assertThat(OfflineTools.verifyBackup(file, new Counter()).isSound()).isFalse();
+    }
+
+    @Test
+    void refusesAStateAboveTheLimitOrTheFreeSpace() throws IOException {
+        BackupRestorer.requireRoom(Seed.STATE_BYTES_MAX, Seed.STATE_BYTES_MAX);
+        assertThatIOException()
+                .isThrownBy(() -> BackupRestorer.requireRoom(64L << 30, Long.MAX_VALUE))
+                .withMessageEndingWith("but a restore takes at most 68718428160");
+        assertThatIOException()
+                .isThrownBy(() -> BackupRestorer.requireRoom(8, 7))
+                .withMessageEndingWith("has 7 bytes free, but the restore needs 8");
     }
 
     @Test

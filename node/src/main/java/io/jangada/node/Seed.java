@@ -9,6 +9,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
 import io.jangada.node.storage.Snapshots;
@@ -26,6 +27,10 @@ import java.io.IOException;
  * one committed entry.
  */
 public final class Seed {
+    /** The size of the largest state: 64 GiB, less 1 MiB for the member's own state. */
+    public static final long STATE_BYTES_MAX =
+            (Manifest.CHUNKS_MAX - 1L) * Limits.DEFAULT.chunkBytes();
+
     private static final long INDEX = 1;
     private static final long TERM = 1;
 
@@ -37,7 +42,8 @@ public final class Seed {
      * of an empty member.
      *
      * @param members the configuration of the new cluster
-     * @param state a snapshot in the format that {@link StateMachine#restorer} reads
+     * @param state a snapshot in the format that {@link StateMachine#restorer} reads, of at most
+     *     {@link #STATE_BYTES_MAX} bytes
      * @throws IOException if the directory already holds a member, or cannot be written
      */
     public static void bootstrap(Disk disk, Identity identity, Members members, Image state)

@@ -219,7 +219,17 @@ final class ServerConfigTest {
         assertThat(config("--quota-backend-bytes", "-1").quotaBytes()).isEqualTo(Long.MAX_VALUE);
         ServerConfig large = config("--quota-backend-bytes", "1000000000000");
         assertThat(large.quotaBytes()).isEqualTo(1_000_000_000_000L);
-        assertThat(large.warnings()).isEmpty();
+    }
+
+    @Test
+    void warnsOfAQuotaAboveWhatARestoreTakes() throws StartupException {
+        assertThat(config("--quota-backend-bytes=" + (64L << 30)).warnings()).isEmpty();
+        for (long quota : List.of((64L << 30) + 1, -1L)) {
+            assertThat(config("--quota-backend-bytes=" + quota).warnings())
+                    .singleElement()
+                    .asString()
+                    .contains(quota + " lets the store grow beyond 64 GiB");
+        }
     }
 
     /** Each member would start as a cluster of its own. */

@@ -2,7 +2,10 @@ package io.jangada.server.cli;
 
 import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
 
+import io.jangada.database.StoreSize;
+import io.jangada.node.Seed;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.BackupRestorer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Compares the free space for a data directory with what a restore needs, so that it does not fail
- * after many minutes.
+ * Compares what a restore needs with the free space for its data directory and with the size limit
+ * of a snapshot, so that it does not fail after many minutes.
  */
 record RestoreSpaceCheck(Path directory, long freeBytes) {
     /** The write-ahead log's first segments and the storage engine's compactions. */
@@ -33,8 +36,29 @@ record RestoreSpaceCheck(Path directory, long freeBytes) {
         return existing;
     }
 
+    /**
+     * Refuses a restore that cannot fit. Its snapshot is larger than the keys and values, but no
+     * larger than the quota counts, so it is measured only if a limit is between the two.
+     */
+    void require(BackupRestorer restore) throws StartupException {
+        StoreSize size = restore.storeSize();
+        require(size.dataBytes());
+        // The quota does not count users and roles.
+        if (size.quotaBytes() + RESERVE_BYTES > Math.min(freeBytes, Seed.STATE_BYTES_MAX)) {
+            require(restore.measureSnapshot());
+        }
+    }
+
     /** Refuses a restore whose snapshot of at least {@code snapshotBytes} cannot fit. */
     void require(long snapshotBytes) throws StartupException {
+        if (snapshotBytes > Seed.STATE_BYTES_MAX) {
+            throw new StartupException(
+                    ("the backup's store has at least %d bytes, but a restore takes at most %d,"
+                                    + " just under 64 GiB; take a backup after a compaction, or"
+                                    + " leave out the history with --bump-revision and"
+                                    + " --mark-compacted")
+                            .formatted(snapshotBytes, Seed.STATE_BYTES_MAX));
+        }
         if (freeBytes < snapshotBytes) {
             throw new StartupException(
                     ("the disk of data directory %s has %s free, but the restore needs %s, and the"

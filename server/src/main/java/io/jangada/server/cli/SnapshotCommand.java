@@ -326,7 +326,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             Path directory = restore.directory();
             long revision = revision(restore);
             restore.checkClusterVersion();
-            space.require(restore.storeSize().dataBytes());
+            space.require(restore);
             RestoreReport report = new RestoreReport(restore);
             report.warnings(ServerConfig.DEFAULT_QUOTA_BYTES, space)
                     .forEach(warning -> System.err.println("jangada: warning: " + warning));

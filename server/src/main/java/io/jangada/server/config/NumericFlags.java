@@ -1,6 +1,7 @@
 package io.jangada.server.config;
 
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.Seed;
 import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.Replica;
@@ -142,6 +143,13 @@ final class NumericFlags {
     /** As in etcd, a negative value means no quota. Returns 0 for the default. */
     long quotaBytes() throws StartupException {
         long wanted = inRange("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
+        long restorableGib = Math.ceilDiv(Seed.STATE_BYTES_MAX, 1L << 30);
+        if (wanted < 0 || wanted > restorableGib << 30) {
+            warnings.add(
+                    ("--quota-backend-bytes %d lets the store grow beyond %d GiB, and snapshot"
+                                    + " restore refuses a backup of more than that")
+                            .formatted(wanted, restorableGib));
+        }
         return wanted < 0 ? ClusterQuota.NONE : wanted;
     }
 

@@ -10,6 +10,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
+import io.jangada.raft.Bytes;
 import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.ServerConfig;
@@ -128,6 +129,19 @@ public record BackupRestorer(
     /** The size of the restored store. */
     public StoreSize storeSize() {
         return backup.storeSize(revisionBump == 0);
+    }
+
+    /** Reads the backup once more, and returns the size of the snapshot that a restore writes. */
+    public long measureSnapshot() throws StartupException {
+        try (Image snapshot = snapshot(_ -> {})) {
+            long bytes = 0;
+            for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
+                bytes += piece.size();
+            }
+            return bytes;
+        } catch (UncheckedIOException | IOException failed) {
+            throw new StartupException("cannot read " + backup.file(), failed);
+        }
     }
 
     private Image snapshot(LongConsumer onProgress) throws IOException {

@@ -3,6 +3,7 @@ package io.jangada.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.Seed;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.BackupRestorer;
@@ -53,6 +54,23 @@ final class RestoreReportTest {
                 .singleElement()
                 .asString()
                 .contains("the restore and the first start together need up to 537 MB");
+    }
+
+    @Test
+    void refusesADiskThatHoldsTheKeysAndValuesButNotTheirSnapshot() throws Exception {
+        BackupRestorer restore = report(0).restore();
+        long needed = restore.measureSnapshot();
+        assertThat(needed).isGreaterThan(restore.storeSize().dataBytes());
+        free(needed).require(restore);
+        assertThatThrownBy(() -> free(needed - 1).require(restore))
+                .hasMessageContaining("free, but the restore needs");
+    }
+
+    @Test
+    void refusesSnapshotAboveTheLimitOnAnyDisk() throws Exception {
+        free(Long.MAX_VALUE).require(Seed.STATE_BYTES_MAX);
+        assertThatThrownBy(() -> free(Long.MAX_VALUE).require(64L << 30))
+                .hasMessageContaining("68719476736 bytes, but a restore takes at most 68718428160");
     }
 
     @Test
