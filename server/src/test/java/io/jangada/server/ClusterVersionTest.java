@@ -47,7 +47,8 @@ final class ClusterVersionTest {
     @Test
     void newClusterIsAtTheLatestVersionWhenItIsReady() throws Exception {
         try (TestMember member =
-                TestMember.start(folder.resolve("data"), "--election-timeout=2000")) {
+                TestMember.launch(folder, FreePorts.free(1), 0, "--election-timeout=2000")) {
+            member.awaitReady();
             assertVersions(member, 2, 2);
             awaitLine("the cluster version is 2");
         }

@@ -123,7 +123,8 @@ final class MemberMetricsTest {
                         metrics.value(
                                 count
                                         + "{op=\"ClusterMemberAttrSet\",success=\"true\",version=\"v3\"}"))
-                .isOne();
+                .as("published again if the cluster version rose after the member was ready")
+                .isBetween(1.0, 2.0);
     }
 
     @Test

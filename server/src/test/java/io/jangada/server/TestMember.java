@@ -10,6 +10,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.Flags;
+import io.jangada.server.config.MemberUrl;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.etcd.state.Replica;
@@ -32,13 +34,15 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A complete member that runs in this JVM on free ports, by default as a cluster of one. */
 final class TestMember implements AutoCloseable {
+    private final ServerConfig config;
     private final MemberServer member;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private TestMember(MemberServer member) {
+    private TestMember(ServerConfig config, MemberServer member) {
+        this.config = config;
         this.member = member;
         this.address = member.addresses().getFirst();
         this.channel =
@@ -48,9 +52,19 @@ final class TestMember implements AutoCloseable {
                         .build();
     }
 
+    /**
+     * Starts a member and waits until it is ready. If it is certain to reach the latest cluster
+     * version, this also {@linkplain #awaitLatestClusterVersion waits for that}.
+     */
     static TestMember start(Path directory, String... flags) throws StartupException, IOException {
         TestMember started = begin(arguments(directory, FreePorts.free(), flags));
         started.member.awaitReady();
+        Replica replica = started.replica();
+        boolean isAlone = replica.memberView().members().all().size() == 1;
+        if (replica.clusterVersion() == ClusterVersion.LATEST
+                || (isAlone && replica.maxClusterVersion() == ClusterVersion.LATEST)) {
+            started.awaitLatestClusterVersion();
+        }
         return started;
     }
 
@@ -92,13 +106,30 @@ final class TestMember implements AutoCloseable {
         }
     }
 
-    /** A new cluster raises its version a moment after it has a leader. */
+    /**
+     * On a busy machine, a new cluster raises its version only after it is ready. The member then
+     * moves its store to disk and publishes its quota in a log entry, and this waits for both. The
+     * first checkpoint may still follow.
+     */
     void awaitLatestClusterVersion() {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (replica().clusterVersion() < ClusterVersion.LATEST) {
-            assertThat(System.nanoTime()).isLessThan(end);
+        while (replica().clusterVersion() < ClusterVersion.LATEST
+                || !replica().store().isOnDisk()
+                || !hasPublishedQuota()) {
+            assertThat(System.nanoTime()).as("the time to convert the store").isLessThan(end);
             LockSupport.parkNanos(1_000_000);
         }
+    }
+
+    private boolean hasPublishedQuota() {
+        return replica()
+                .memberView()
+                .hasPublished(
+                        replica().self(),
+                        config.leaderPriority(),
+                        config.name(),
+                        MemberUrl.texts(config.advertiseClientUrls()),
+                        config.quotaBytes());
     }
 
     void awaitReady() {
@@ -106,9 +137,11 @@ final class TestMember implements AutoCloseable {
     }
 
     private static TestMember begin(List<String> arguments) throws StartupException {
+        ServerConfig config = ConfigLoader.load(Flags.read(arguments, Map.of()));
         return new TestMember(
+                config,
                 MemberServer.start(
-                        ConfigLoader.load(Flags.read(arguments, Map.of())),
+                        config,
                         (reason, cause) -> {
                             throw new IllegalStateException(reason, cause);
                         }));
