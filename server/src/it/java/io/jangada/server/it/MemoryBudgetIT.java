@@ -9,6 +9,7 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.FreePorts;
+import io.jangada.server.StoreFiles;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -170,6 +171,30 @@ final class MemoryBudgetIT {
         assertThat(client.addMember(List.of(peer(1)), true).member().learner()).isTrue();
         TestProcess joiner = ready(start(1, 2, SMALLEST, "--initial-cluster-state=existing"));
         assertThat(heapMib(joiner)).isEqualTo(512);
+    }
+
+    /** The log is still complete, so the member replays its entries of version 1 on the heap. */
+    @Test
+    @Tag("slow")
+    void memberGetsTheLargeHeapToRebuildACorruptStoreFromItsLog() throws IOException {
+        limitMemory(1024);
+        start(1, 2, "-Xmx256m");
+        TestProcess member = ready(start(0, 2, HOLD));
+        fill(300, randomValue(100_000));
+        member.close();
+        member = ready(start(0, 2));
+        Await.sparingly(
+                "the store is on disk",
+                () -> MetricsScraper.read(endpoint(0), "jangada_store_durable_index") > 0);
+        member.signal("TERM");
+        assertThat(member.awaitExit()).isZero();
+        Files.delete(StoreFiles.largestTable(folder.resolve("m0")));
+
+        member = ready(start(0, 2, SMALLEST));
+
+        assertThat(member.log()).contains("; moved it to ", "is not on disk yet");
+        assertThat(heapMib(member)).isEqualTo(512);
+        assertThat(count()).isEqualTo(300);
     }
 
     private boolean tryWrite() {

@@ -101,17 +101,21 @@ public final class StoreDirectory implements AutoCloseable {
 
     /**
      * Whether the member in {@code dataDir} starts without loading a store onto the heap: it has an
-     * engine, awaits the replacement of a corrupt one, or was restored for one. Opens nothing.
+     * engine, or was restored for one. Opens nothing.
      */
     public static boolean isOnDisk(Path dataDir) {
         Path store = dataDir.resolve(DataDirectory.STORE);
         try {
             return RocksDbDirectory.hasActiveEngine(store)
-                    || Files.exists(store.resolve(SET_ASIDE))
                     || Files.exists(dataDir.resolve(DataDirectory.RESTORED_FOR_ENGINE));
         } catch (EngineException _) {
             return true; // Opening the directory reports the error.
         }
+    }
+
+    /** Whether {@code dataDir} holds a corrupt engine that was set aside. */
+    public static boolean hasSetAside(Path dataDir) {
+        return Files.exists(dataDir.resolve(DataDirectory.STORE).resolve(SET_ASIDE));
     }
 
     public DurableDatabase database() {

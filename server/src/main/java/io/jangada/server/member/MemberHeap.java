@@ -1,10 +1,10 @@
 package io.jangada.server.member;
 
+import io.jangada.kv.Store;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.StoreDirectory;
-import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.memory.HeapSizing;
 import io.jangada.server.memory.JvmRestart;
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,6 @@ import java.util.function.BooleanSupplier;
 public final class MemberHeap {
     private static final System.Logger LOG = System.getLogger(MemberHeap.class.getName());
 
-    /** Short enough that a store cannot fill the rest of the heap between two checks. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long SHRINK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -64,8 +64,7 @@ public final class MemberHeap {
         heap.install(
                 HeapSizing.derivedHeapBytes() == 0 ? HeapSource.OPTIONS : heap.fit(canRestart));
         heap.warnings.addAll(MemoryBudget.current().warnings());
-        if (MemoryBudget.current().heapSource() == HeapSource.BUDGET
-                && !StoreDirectory.isOnDisk(config.dataDir())) {
+        if (MemoryBudget.current().heapSource() == HeapSource.BUDGET) {
             growable = heap;
         }
         return heap;
@@ -85,11 +84,20 @@ public final class MemberHeap {
         return needed == share ? HeapSource.BUDGET : HeapSource.IN_MEMORY_STORE;
     }
 
-    /** A new member is expected to reach cluster version 2 with little data. */
+    /**
+     * A new member is expected to reach cluster version 2 with little data. One whose engine was
+     * set aside is expected to download another, unless {@link #grow} has started this JVM.
+     */
     private boolean startsInMemory() {
-        return DataDirectory.hasMember(config.dataDir())
-                ? !StoreDirectory.isOnDisk(config.dataDir())
-                : config.maxClusterVersion() == ClusterVersion.INITIAL;
+        Path data = config.dataDir();
+        if (!DataDirectory.hasMember(data)) {
+            return config.maxClusterVersion() == ClusterVersion.INITIAL;
+        }
+        if (StoreDirectory.isOnDisk(data)) {
+            return false;
+        }
+        return !StoreDirectory.hasSetAside(data)
+                || HeapSizing.derivedHeapBytes() == HeapSizing.inMemoryStoreHeapBytes(budgetBytes);
     }
 
     private void install(HeapSource source) {
@@ -127,14 +135,16 @@ public final class MemberHeap {
                 : budget.heapBytes();
     }
 
-    /** From now on, enlarges the heap if the store stays in memory, and shrinks it afterwards. */
+    /**
+     * From now on, enlarges the heap if the version is held, and shrinks it after the conversion.
+     */
     public void supervise(MemberSupervisor supervisor) {
         isStopping = supervisor::isClosed;
         Thread.Builder thread = Thread.ofPlatform().daemon().name("jangada-heap");
         if (MemoryBudget.current().heapSource() == HeapSource.IN_MEMORY_STORE) {
             thread.start(() -> shrinkAfterConversion(supervisor));
         } else if (growable != null) {
-            thread.start(() -> growIfNeeded(supervisor));
+            thread.start(() -> growIfVersionIsHeld(supervisor));
         }
     }
 
@@ -142,24 +152,39 @@ public final class MemberHeap {
         return supervisor.member().replica().store().isOnDisk();
     }
 
-    private static void growIfNeeded(MemberSupervisor supervisor) {
+    private static void growIfVersionIsHeld(MemberSupervisor supervisor) {
         while (growable != null && !supervisor.isClosed() && !isOnDisk(supervisor)) {
-            String reason = reasonToGrow(supervisor.member());
-            if (reason != null) {
-                grow(reason);
+            MemberServer member = supervisor.member();
+            if (member.replica().clusterVersion() == ClusterVersion.INITIAL
+                    && member.isVersionHeld()) {
+                grow("another member keeps the cluster version at 1");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        growable = null;
+    }
+
+    /**
+     * The apply thread calls this after each batch. It applies the log while the rest of the member
+     * is still starting, and could fill the heap before any other thread has looked.
+     */
+    static void growIfStoreIsLarge(Store store) {
+        if (growable != null
+                && !store.isOnDisk()
+                && store.bytes() > STORE_SHARE_MAX * MemoryBudget.current().heapBytes()) {
+            grow("the store has grown to " + store.bytes() + " bytes and is not on disk yet");
+        }
     }
 
     /** Restarts the JVM with the heap for a store in memory. Returns if it has that, or cannot. */
     static synchronized void grow(String reason) {
         MemberHeap heap = growable;
-        growable = null;
-        if (heap == null || heap.isStopping.getAsBoolean()) {
+        // With a store on disk, the next JVM would choose the budget's heap again.
+        if (heap == null
+                || heap.isStopping.getAsBoolean()
+                || StoreDirectory.isOnDisk(heap.config.dataDir())) {
             return;
         }
+        growable = null;
         long larger = inMemoryStoreHeapBytes();
         if (larger > HeapSizing.derivedHeapBytes()) {
             LOG.log(
@@ -170,18 +195,6 @@ public final class MemberHeap {
             LOG.log(Level.WARNING, describeFailure(larger, heap.restart(larger)));
             heap.install(HeapSource.OPTIONS);
         }
-    }
-
-    private static @Nullable String reasonToGrow(MemberServer member) {
-        Replica replica = member.replica();
-        if (replica.clusterVersion() == ClusterVersion.INITIAL && member.isVersionHeld()) {
-            return "another member keeps the cluster version at 1";
-        }
-        long bytes = replica.store().bytes();
-        return bytes > STORE_SHARE_MAX * MemoryBudget.current().heapBytes()
-                        && !replica.store().isOnDisk()
-                ? "the store has grown to " + bytes + " bytes and is not on disk yet"
-                : null;
     }
 
     /** G1 returns memory only at the end of a marking cycle, and grows again under load. */

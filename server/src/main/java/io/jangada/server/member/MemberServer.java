@@ -269,7 +269,10 @@ public final class MemberServer implements AutoCloseable {
                 attributes,
                 tokens,
                 counters,
-                watchDispatcher::onBatchApplied,
+                () -> {
+                    MemberHeap.growIfStoreIsLarge(database.store());
+                    watchDispatcher.onBatchApplied();
+                },
                 watchDispatcher::lingerNanos,
                 events);
     }

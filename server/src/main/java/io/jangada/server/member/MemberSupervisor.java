@@ -35,7 +35,9 @@ public final class MemberSupervisor implements AutoCloseable {
     // All guarded by this.
     private final ArrayDeque<Long> rebuildNanos = new ArrayDeque<>();
     private Run run;
-    private boolean closed;
+
+    /** Read without the lock, which a restart holds while the apply thread may ask for this. */
+    private volatile boolean closed;
 
     /** One life of the member, which receives that life's failure. */
     private final class Run implements Stop {
@@ -181,7 +183,7 @@ public final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    synchronized boolean isClosed() {
+    boolean isClosed() {
         return closed;
     }
 
