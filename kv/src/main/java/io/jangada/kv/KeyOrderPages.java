@@ -1,6 +1,10 @@
 package io.jangada.kv;
 
+import io.jangada.kv.PackedVersions.Numbers;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
 
 /**
  * Reads a range in key order: each page continues the scan after the last key of the one before.
@@ -19,6 +23,18 @@ record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
                     return page.size() < count && page.heapBytes() < scanBytes();
                 });
         return page;
+    }
+
+    @Override
+    public void forEach(int count, Consumer<Numbers> action) {
+        int[] left = {count};
+        scan.visit(
+                reader,
+                null,
+                version -> {
+                    action.accept(Numbers.of(version));
+                    return --left[0] > 0;
+                });
     }
 
     /** A page ends with the key that reaches this size. */

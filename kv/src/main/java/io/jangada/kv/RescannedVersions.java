@@ -5,6 +5,7 @@ import io.jangada.kv.PackedVersions.Numbers;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * The versions of a result, in constant memory: it repeats the scan, and holds one page at a time.
@@ -23,6 +24,9 @@ final class RescannedVersions implements VersionIndex {
          * @param after the last version of the page before, or null for the first page
          */
         VersionList next(@Nullable StoredVersion after, int count);
+
+        /** Visits all {@code count} versions of the result, in any order. */
+        void forEach(int count, Consumer<Numbers> action);
 
         /** About how much heap {@link #next} and its result take. */
         long scanBytes();
@@ -64,6 +68,25 @@ final class RescannedVersions implements VersionIndex {
         return page.versions.version(index - page.start);
     }
 
+    @Override
+    public void forEach(Consumer<Numbers> action) {
+        pin.requireOpen();
+        int[] visited = {0};
+        pages.forEach(
+                size,
+                numbers -> {
+                    visited[0]++;
+                    action.accept(numbers);
+                });
+        if (visited[0] != size) {
+            throw missingKey();
+        }
+    }
+
+    private RuntimeException missingKey() {
+        return reader.missing("a key of revision " + pin.revision());
+    }
+
     private Page pageOf(int index) {
         Objects.checkIndex(index, size);
         Page page = current;
@@ -89,7 +112,7 @@ final class RescannedVersions implements VersionIndex {
         VersionList versions = pages.next(after, size - start);
         pin.requireOpen(); // garbage collection may otherwise have removed keys during the scan
         if (versions.size() == 0) {
-            throw reader.missing("a key of revision " + pin.revision());
+            throw missingKey();
         }
         return new Page(start, versions);
     }

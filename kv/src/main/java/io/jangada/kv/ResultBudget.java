@@ -17,6 +17,14 @@ import java.util.function.Supplier;
  */
 public final class ResultBudget {
 
+    /** How many times more pairs {@link #sortInPasses} allows than {@link #limitSortedKeys}. */
+    public static final int SORT_IN_PASSES_FACTOR = 16;
+
+    /** A pass of a sort selects this fraction of the pairs that may be sorted at once. */
+    private static final int PAGES_PER_SORT = 4;
+
+    private static final int PASSES_MAX = SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
+
     private final long bytesMax;
     private final long keysMax;
     private final long scannedMax;
@@ -31,6 +39,9 @@ public final class ResultBudget {
     private long sortedKeysMax = Long.MAX_VALUE;
     private long sortedKeys;
     private boolean sortLimitExceeded;
+    private boolean sortsInPasses;
+    private long keysInPasses;
+    private boolean forCommand;
 
     /** The pins of what the result has left on disk. */
     private final List<Pin> pins = new ArrayList<>(0);
@@ -103,6 +114,21 @@ public final class ResultBudget {
      */
     public ResultBudget limitSortedKeys(long keysMax) {
         sortedKeysMax = requireNotNegative("keysMax", keysMax);
+        return this;
+    }
+
+    /**
+     * Lets a {@linkplain #streamAbove streamed} result have 16 times the pairs that {@link
+     * #limitSortedKeys} allows, in the same memory. A range beyond that limit becomes {@link
+     * StoredPairs} that scan the whole range again for each quarter of the limit, up to 64 times.
+     *
+     * <p>If the range's own limit cuts it, the store has to make those passes once more before it
+     * knows the size of the result. It does that only for a read; a command exceeds the budget.
+     *
+     * @return this budget
+     */
+    public ResultBudget sortInPasses() {
+        sortsInPasses = true;
         return this;
     }
 
@@ -186,12 +212,40 @@ public final class ResultBudget {
         exceeded |= pairs > keysMax - keys;
     }
 
-    /** Ends a scan that is certain to sort more {@code pairs} than the limit leaves. */
-    void requireRoomToSort(long pairs) {
-        if (pairs > sortedKeysMax - sortedKeys) {
+    /** Whether a range may sort this many pairs at once. */
+    boolean hasRoomToSort(long pairs) {
+        // Only a streamed result can scan again, and this many pairs make it one.
+        long inlineKeys = sortsInPasses ? inlineBytes / SizeAccounting.OVERHEAD : 0;
+        return pairs <= Math.max(sortedKeysMax, inlineKeys) - sortedKeys;
+    }
+
+    /**
+     * Ends a scan that is certain to sort more {@code pairs} than passes may.
+     *
+     * @param cut whether the range has more pairs than its limit
+     */
+    void requireRoomForPasses(long pairs, boolean cut) {
+        if (!sortsInPasses
+                || (cut && forCommand)
+                || keysInPasses + pairs > (long) PASSES_MAX * keysPerPass()) {
             sortLimitExceeded = true;
             exceeded = true;
         }
+    }
+
+    int keysPerPass() {
+        return Math.clamp(Math.ceilDiv(sortedKeysMax, PAGES_PER_SORT), 1, Integer.MAX_VALUE);
+    }
+
+    /** Notes that the writer builds the result, while all other commands wait. */
+    void startCommand() {
+        forCommand = true;
+    }
+
+    /** Counts the pairs of a range that is sorted in passes, and their cost. */
+    void addInPasses(long pairs, long cost) {
+        keysInPasses += pairs;
+        add(pairs, cost);
     }
 
     void addSorted(long pairs) {
@@ -199,8 +253,12 @@ public final class ResultBudget {
     }
 
     boolean tryAdd(int keySize, int valueSize) {
-        bytes += SizeAccounting.OVERHEAD + keySize + valueSize;
-        keys++;
+        return add(1, SizeAccounting.OVERHEAD + keySize + valueSize);
+    }
+
+    private boolean add(long pairs, long cost) {
+        bytes += cost;
+        keys += pairs;
         exceeded |=
                 bytes > bytesMax
                         || keys > keysMax
@@ -228,6 +286,7 @@ public final class ResultBudget {
         long keysBefore = keys;
         long scannedBefore = scanned;
         long sortedBefore = sortedKeys;
+        long inPassesBefore = keysInPasses;
         boolean exceededBefore = exceeded;
         boolean sortExceededBefore = sortLimitExceeded;
         pins.clear();
@@ -238,6 +297,7 @@ public final class ResultBudget {
             keys = keysBefore;
             scanned = scannedBefore;
             sortedKeys = sortedBefore;
+            keysInPasses = inPassesBefore;
             exceeded = exceededBefore;
             sortLimitExceeded = sortExceededBefore;
             pins.forEach(Pin::close);

@@ -167,6 +167,7 @@ public final class Store {
      */
     public Result apply(Command command, long quotaBytes, ResultBudget budget) {
         storage.startCommand();
+        budget.startCommand();
         Result result = budget.rollBackOnFailure(() -> applyCommand(command, quotaBytes, budget));
         storage.endCommand();
         return result;

@@ -31,6 +31,14 @@ final class StoredPairCollector implements PairCollector {
 
     private long bytes;
 
+    /** All candidates of a sort so far, and their cost. */
+    private long candidates;
+
+    private long candidateBytes;
+
+    /** The last version of a range that is sorted in passes, if its limit cuts it. */
+    private @Nullable Numbers last;
+
     StoredPairCollector(
             EngineStorage storage,
             EngineVersionReader reader,
@@ -58,15 +66,25 @@ final class StoredPairCollector implements PairCollector {
 
     private void count(int keySize, int valueSize) {
         count++;
-        bytes += SizeAccounting.OVERHEAD + keySize + (keysOnly ? 0 : valueSize);
+        bytes += cost(keySize, valueSize);
+    }
+
+    private long cost(int keySize, int valueSize) {
+        return SizeAccounting.OVERHEAD + keySize + (keysOnly ? 0 : valueSize);
     }
 
     @Override
     public void addCandidate(Version version) {
-        VersionList candidates = requireNonNull(list);
-        candidates.addCandidate((StoredVersion) version);
-        budget.requireRoomToSort(
-                Math.min(candidates.size(), requireNonNull(scan).range().keysMax()));
+        candidates++;
+        candidateBytes += cost(version.key().size(), Version.valueSize(version));
+        int limit = requireNonNull(scan).range().keysMax();
+        long pairs = Math.min(candidates, limit);
+        if (list != null && budget.hasRoomToSort(pairs)) {
+            list.addCandidate((StoredVersion) version);
+        } else {
+            list = null;
+            budget.requireRoomForPasses(pairs, candidates > limit);
+        }
     }
 
     @Override
@@ -76,12 +94,50 @@ final class StoredPairCollector implements PairCollector {
 
     @Override
     public void sortAndLimit(Range.Sort sort, int limit) {
-        requireNonNull(list).sortAndLimit(sort, limit);
+        if (list != null) {
+            list.sortAndLimit(sort, limit);
+        }
     }
 
     @Override
     public void countCandidates() {
-        VersionList sorted = requireNonNull(list);
+        if (list != null) {
+            countSorted(list);
+            return;
+        }
+        int limit = requireNonNull(scan).range().keysMax();
+        if (candidates <= limit) {
+            count = (int) candidates;
+            bytes = candidateBytes;
+        } else {
+            countFirst(limit);
+        }
+        budget.addInPasses(count, bytes);
+    }
+
+    /** Finds the pairs within the limit by the passes that the result will repeat. */
+    private void countFirst(int limit) {
+        RescannedVersions.Pages pages = pages(reader);
+        StoredVersion after = null;
+        while (count < limit) {
+            VersionList page = pages.next(after, limit - count);
+            if (page.size() == 0) {
+                throw reader.missing("a key that an earlier pass of a sort found");
+            }
+            page.forEach(each -> count(each.keySize(), each.valueSize()));
+            after = page.version(page.size() - 1);
+        }
+        last = Numbers.of(requireNonNull(after));
+    }
+
+    private RescannedVersions.Pages pages(EngineVersionReader from) {
+        RangeScan repeated = requireNonNull(scan);
+        return repeated.range().sort().isByKey()
+                ? new KeyOrderPages(repeated, from)
+                : new SortedPages(repeated, from, budget.keysPerPass(), last);
+    }
+
+    private void countSorted(VersionList sorted) {
         budget.addSorted(sorted.size());
         for (int index = 0; index < sorted.size(); index++) {
             Numbers numbers = sorted.numbers(index);
@@ -114,11 +170,7 @@ final class StoredPairCollector implements PairCollector {
         VersionIndex versions =
                 list != null
                         ? list.packFor(pinned)
-                        : new RescannedVersions(
-                                new KeyOrderPages(requireNonNull(scan), pinned),
-                                count,
-                                pinned,
-                                pin);
+                        : new RescannedVersions(pages(pinned), count, pinned, pin);
         return new StoredPairs(versions, bytes, keysOnly, pinned, pin);
     }
 

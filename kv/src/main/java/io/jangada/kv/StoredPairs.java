@@ -19,6 +19,19 @@ import java.util.List;
  */
 public final class StoredPairs extends AbstractList<KeyValue> implements AutoCloseable {
 
+    /** Receives what {@link #forEachOutline} knows of a pair without its key and value. */
+    @FunctionalInterface
+    public interface OutlineVisitor {
+        /** The arguments are those that the list's methods of the same names return. */
+        void visit(
+                int keySize,
+                int valueSize,
+                long createRevision,
+                long modRevision,
+                long version,
+                long lease);
+    }
+
     private final VersionIndex versions;
     private final long bytes;
     private final boolean keysOnly;
@@ -109,6 +122,21 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
      */
     public long scanBytes() {
         return versions.scanBytes();
+    }
+
+    /**
+     * Visits every pair once, in no particular order. A list that scans needs only one pass for
+     * this, even if it is sorted.
+     */
+    public void forEachOutline(OutlineVisitor visitor) {
+        versions.forEach(each ->
+                visitor.visit(
+                        each.keySize(),
+                        keysOnly ? 0 : each.valueSize(),
+                        each.createRevision(),
+                        each.modRevision(),
+                        each.version(),
+                        each.lease()));
     }
 
     /** The size of a pair's key, in bytes. */

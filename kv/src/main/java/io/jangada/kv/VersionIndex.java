@@ -2,6 +2,8 @@ package io.jangada.kv;
 
 import io.jangada.kv.PackedVersions.Numbers;
 
+import java.util.function.Consumer;
+
 /** Finds the versions of a {@link StoredPairs} by their place in the list. */
 interface VersionIndex {
 
@@ -11,6 +13,13 @@ interface VersionIndex {
 
     /** The version with its key; its value may not be read yet. */
     StoredVersion version(int index);
+
+    /** Visits all versions, in any order. */
+    default void forEach(Consumer<Numbers> action) {
+        for (int index = 0; index < size(); index++) {
+            action.accept(numbers(index));
+        }
+    }
 
     /** About how much heap this takes between reads. */
     long heapBytes();

@@ -124,7 +124,11 @@ final class EngineTwinTest {
                 operations.add(
                         switch (random.nextInt(5)) {
                             case 0 -> requests.delete();
-                            case 1 -> requests.range().at(0);
+                            case 1 ->
+                                    (random.nextBoolean()
+                                                    ? requests.range()
+                                                    : requests.sortedRange())
+                                            .at(0);
                             default ->
                                     new Put(put.key(), put.value(), 0, put.prevKv(), false, false);
                         });
@@ -222,7 +226,7 @@ final class EngineTwinTest {
 
         /** A reader's count of scanned keys includes garbage, so it is equal only without any. */
         private void compareReads(boolean withoutGarbage) {
-            Range range = requests.range();
+            Range range = random.nextInt(4) == 0 ? requests.sortedRange() : requests.range();
             Txn txn = requests.readOnlyTxn();
             directory.missCache(random.nextBoolean());
             compareResults(
@@ -257,20 +261,42 @@ final class EngineTwinTest {
                 case 2 -> ofDisk.streamAbove(0).rescanAbove(0);
                 default -> {}
             }
+            if (random.nextBoolean()) {
+                // Pages have one or two pairs, and 64 of them hold every sorted range.
+                ofDisk.limitSortedKeys(random.nextBoolean() ? 0 : random.nextInt(12))
+                        .sortInPasses();
+            }
             Result expected = run.apply(heap, ofHeap);
             Result actual = run.apply(disk, ofDisk);
+            if (request instanceof Command && ofDisk.isSortLimitExceeded()) {
+                StoredPairs.release(actual); // A command makes no passes to apply a limit.
+                return;
+            }
             same(ofDisk.isExceeded(), ofHeap.isExceeded(), request);
             same(ofDisk.keys(), ofHeap.keys(), request);
             same(ResultBudget.bytesOf(actual), ResultBudget.bytesOf(expected), request);
             Held result =
                     new Held(
-                            () -> same(actual, expected, request),
+                            () -> {
+                                same(actual, expected, request);
+                                compareOutlines(actual);
+                            },
                             () -> StoredPairs.release(actual));
             result.compare.run();
             if (random.nextInt(request instanceof Command ? 4 : 20) == 0) {
                 held.add(result);
             } else {
                 result.close.run();
+            }
+        }
+
+        private static void compareOutlines(Result result) {
+            switch (result) {
+                case Result.TxnResult txn -> txn.results().forEach(Scenario::compareOutlines);
+                case Result.RangeResult range -> StoreFixtures.assertOutlinesMatch(range.kvs());
+                case Result.DeleteResult delete ->
+                        StoreFixtures.assertOutlinesMatch(delete.prevs());
+                default -> {}
             }
         }
 

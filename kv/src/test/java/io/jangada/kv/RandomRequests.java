@@ -89,6 +89,14 @@ final class RandomRequests {
                 random.nextInt(8) == 0);
     }
 
+    /** A range of all keys that is nearly always sorted. */
+    Range sortedRange() {
+        Range any = range();
+        Sort sort = new Sort(one(Order.values()), target());
+        return new Range(
+                Span.ALL, any.revision(), any.limit(), sort, any.filter(), any.keysOnly(), false);
+    }
+
     Put put() {
         boolean ignoreValue = random.nextInt(6) == 0;
         boolean ignoreLease = random.nextInt(6) == 0;

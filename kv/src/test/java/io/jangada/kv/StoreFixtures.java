@@ -9,7 +9,9 @@ import io.jangada.kv.Result.PutResult;
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Short factory methods and helpers for the store's tests. */
 final class StoreFixtures {
@@ -88,5 +90,34 @@ final class StoreFixtures {
 
     static void collectAllGarbage(Store store) {
         while (store.collectGarbage(16)) {}
+    }
+
+    /** Checks that the outlines of stored pairs are those of the pairs themselves. */
+    static void assertOutlinesMatch(List<KeyValue> pairs) {
+        if (!(pairs instanceof StoredPairs stored)) {
+            return;
+        }
+        Map<List<Long>, Integer> surplus = new HashMap<>();
+        stored.forEachOutline((keySize, valueSize, create, mod, version, lease) ->
+                surplus.merge(
+                        List.of((long) keySize, (long) valueSize, create, mod, version, lease),
+                        1,
+                        Integer::sum));
+        for (KeyValue pair : pairs) {
+            surplus.merge(
+                    List.of(
+                            (long) pair.key().size(),
+                            (long) pair.value().size(),
+                            pair.createRevision(),
+                            pair.modRevision(),
+                            pair.version(),
+                            pair.lease()),
+                    -1,
+                    Integer::sum);
+        }
+        surplus.values().removeIf(count -> count == 0);
+        if (!surplus.isEmpty()) {
+            throw new AssertionError("outlines without a pair, or the reverse: " + surplus);
+        }
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Function;
 
 /** Large results of a store on an engine: sorted and returned without holding keys or values. */
 final class StoredPairsTest {
@@ -192,6 +193,49 @@ final class StoredPairsTest {
         disk.txn(txn, tooSmall);
         assertThat(enough.isExceeded()).isFalse();
         assertThat(tooSmall.isExceeded() && tooSmall.isSortLimitExceeded()).isTrue();
+    }
+
+    private static ResultBudget inPasses(int sortedKeysMax) {
+        return streaming().limitSortedKeys(sortedKeysMax).sortInPasses();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sortsInPassesAsTheHeapDoes(Range.Target target) {
+        fill(150);
+        for (Range.Order order : List.of(Range.Order.ASCENDING, Range.Order.DESCENDING)) {
+            for (int limit : new int[] {0, 85}) {
+                Range range = ALL.sort(new Range.Sort(order, target)).limit(limit);
+                Result result = disk.range(range, inPasses(80).rescanAbove(0));
+                Result expected = heap.range(range);
+                assertThat(pairsOf(result).scanBytes()).isPositive();
+                assertThat(result).as("%s", range).isEqualTo(expected);
+                assertThat(ResultBudget.bytesOf(result)).isEqualTo(ResultBudget.bytesOf(expected));
+                StoreFixtures.assertOutlinesMatch(pairsOf(result));
+            }
+        }
+    }
+
+    @Test
+    void passesAreLimitedAndNoCommandWaitsForThem() {
+        fill(150);
+        Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
+        Put put = StoreFixtures.put("new", "v");
+
+        assertThat(exceeds(inPasses(4), budget -> disk.range(sorted.limit(64), budget))).isFalse();
+        assertThat(exceeds(inPasses(4), budget -> disk.range(sorted.limit(65), budget))).isTrue();
+        assertThat(exceeds(inPasses(40), budget -> disk.apply(txn(put, sorted), QUOTA, budget)))
+                .isFalse();
+        assertThat(
+                        exceeds(
+                                inPasses(40),
+                                budget -> disk.apply(txn(put, sorted.limit(41)), QUOTA, budget)))
+                .isTrue();
+    }
+
+    private static boolean exceeds(ResultBudget budget, Function<ResultBudget, Result> request) {
+        StoredPairs.release(request.apply(budget));
+        return budget.isExceeded();
     }
 
     /** There are more candidates than one batch of the sort, and more than its memory holds. */

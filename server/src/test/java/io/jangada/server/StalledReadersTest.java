@@ -12,6 +12,7 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.server.memory.MemoryBudget;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
@@ -29,6 +30,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,11 +40,13 @@ final class StalledReadersTest {
     private static final String MEMORY = "jangada_response_memory_bytes";
     private static final int LARGE_KEYS = 160;
 
-    /** More than the 65,536 that this member can sort. */
+    /** More than the 65,535 that this member can sort at once. */
     private static final int SMALL_KEYS = 70_000;
 
     private static final RangeRequest LARGE = prefix("large/", "large0");
     private static final RangeRequest SMALL = prefix("small/", "small0");
+    private static final RangeRequest DESCENDING =
+            SMALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build();
 
     private static final MemoryBudget ORIGINAL = MemoryBudget.current();
 
@@ -215,21 +219,27 @@ final class StalledReadersTest {
     }
 
     @Test
+    void rangeThatCannotBeSortedAtOnceIsSortedInPasses() {
+        List<KeyValue> ascending = kv.range(SMALL).getKvsList();
+        assertThat(ascending.size()).isEqualTo(SMALL_KEYS);
+        assertThat(kv.range(DESCENDING).getKvsList().equals(ascending.reversed())).isTrue();
+    }
+
+    @Test
     void resultThatCanNeverFitNamesTheSetting() {
-        RangeRequest sorted =
-                SMALL.toBuilder()
-                        .setSortTarget(RangeRequest.SortTarget.MOD)
-                        .setSortOrder(RangeRequest.SortOrder.DESCEND)
-                        .build();
-        assertThatThrownBy(() -> kv.range(sorted))
+        RequestOp sorted = RequestOp.newBuilder().setRequestRange(DESCENDING).build();
+        TxnRequest read =
+                TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(15, sorted)).build();
+        assertThatThrownBy(() -> kv.txn(read))
                 .hasMessageContainingAll(
-                        "RESOURCE_EXHAUSTED", "keys at a time", "--memory-budget-bytes");
-        assertThat(kv.range(sorted.toBuilder().setLimit(60_000).build()).getKvsCount())
-                .isEqualTo(60_000);
+                        "RESOURCE_EXHAUSTED", "sorted keys", "--memory-budget-bytes");
 
         TxnRequest write =
                 TxnRequest.newBuilder()
-                        .addSuccess(RequestOp.newBuilder().setRequestRange(sorted))
+                        .addSuccess(
+                                RequestOp.newBuilder()
+                                        .setRequestRange(
+                                                DESCENDING.toBuilder().setLimit(SMALL_KEYS - 1)))
                         .addSuccess(
                                 RequestOp.newBuilder().setRequestPut(SessionCalls.put("once", "v")))
                         .build();

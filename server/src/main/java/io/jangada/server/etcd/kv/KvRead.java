@@ -87,6 +87,9 @@ final class KvRead {
                 onDisk
                         ? ResultSizeLimits.onDisk(Long.MAX_VALUE).limitSortedKeys(sortedKeysMax)
                         : new ResultBudget(referencedMax, Long.MAX_VALUE, Long.MAX_VALUE);
+        if (sortedKeysMax >= sortLimit()) {
+            budget.sortInPasses();
+        }
         // A read has no leases, so the check does not touch the store.
         Refusal denied = guard.checkOperation(caller, operation, store);
         switch (denied != null ? denied : execute(store, budget, mayBlock)) {
@@ -117,15 +120,20 @@ final class KvRead {
 
     private void allowLargerSort() {
         responder.reservation.clear();
-        long limit = memory().reservationBytesMax() / ResultSizeLimits.SORT_BYTES_PER_KEY;
+        long limit = sortLimit();
         long fitsNow = memory().freeBytes() / ResultSizeLimits.SORT_BYTES_PER_KEY;
         if (sortedKeysMax >= limit) {
-            throw tooLarge(sortedKeysMax + " sorted keys");
+            throw tooLarge(sortedKeysMax * ResultBudget.SORT_IN_PASSES_FACTOR + " sorted keys");
         }
         sortedKeysMax =
                 Math.min(
                         limit, Math.clamp(fitsNow, 2 * sortedKeysMax, KEYS_GROWTH * sortedKeysMax));
         readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
+    }
+
+    /** Returns the keys that one response may sort at once. */
+    private long sortLimit() {
+        return memory().reservationBytesMax() / ResultSizeLimits.SORT_BYTES_PER_KEY;
     }
 
     private void respond(Result.Answer result, boolean onDisk) {

@@ -39,19 +39,18 @@ final class ResultLayout {
                                     .build(),
                             range.kvs());
             case Result.PutResult put ->
-                    startingWith(PutResponse.newBuilder().setHeader(header))
-                            .addElements(
-                                    PutResponse.PREV_KV_FIELD_NUMBER,
-                                    new Pairs(
-                                            put.prev() == null ? List.of() : List.of(put.prev())));
+                    addPairs(
+                            startingWith(PutResponse.newBuilder().setHeader(header)),
+                            PutResponse.PREV_KV_FIELD_NUMBER,
+                            put.prev() == null ? List.of() : List.of(put.prev()));
             case Result.DeleteResult delete ->
-                    startingWith(
+                    addPairs(
+                            startingWith(
                                     DeleteRangeResponse.newBuilder()
                                             .setHeader(header)
-                                            .setDeleted(delete.deleted()))
-                            .addElements(
-                                    DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
-                                    new Pairs(delete.prevs()));
+                                            .setDeleted(delete.deleted())),
+                            DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
+                            delete.prevs());
             case Result.TxnResult txn ->
                     startingWith(
                                     TxnResponse.newBuilder()
@@ -67,9 +66,42 @@ final class ResultLayout {
 
     /** Returns the layout of {@code rest}, which has no pairs, with {@code pairs} added. */
     static MessageLayout range(RangeResponse rest, List<KeyValue> pairs) {
-        return startingWith(rest.toBuilder().clearMore().clearCount())
-                .addElements(RangeResponse.KVS_FIELD_NUMBER, new Pairs(pairs))
+        MessageLayout start = startingWith(rest.toBuilder().clearMore().clearCount());
+        return addPairs(start, RangeResponse.KVS_FIELD_NUMBER, pairs)
                 .addFields(rest.toBuilder().clearHeader().build());
+    }
+
+    private static MessageLayout addPairs(MessageLayout layout, int field, List<KeyValue> pairs) {
+        if (!(pairs instanceof StoredPairs stored)) {
+            return layout.addElements(field, new Pairs(pairs));
+        }
+        Measurement sizes = new Measurement(field);
+        stored.forEachOutline(sizes);
+        return layout.addMeasured(field, new Pairs(pairs), sizes.totalBytes, sizes.largestBytes);
+    }
+
+    /** Measures stored pairs in any order, which saves a sorted list its passes. */
+    private static final class Measurement implements StoredPairs.OutlineVisitor {
+        private final int field;
+        private long totalBytes;
+        private int largestBytes;
+
+        Measurement(int field) {
+            this.field = field;
+        }
+
+        @Override
+        public void visit(
+                int keySize,
+                int valueSize,
+                long createRevision,
+                long modRevision,
+                long version,
+                long lease) {
+            int bytes = pairBytes(keySize, valueSize, createRevision, modRevision, version, lease);
+            totalBytes += MessageLayout.fieldBytes(field, bytes);
+            largestBytes = Math.max(largestBytes, bytes);
+        }
     }
 
     private static MessageLayout startingWith(Message.Builder fields) {
@@ -100,14 +132,22 @@ final class ResultLayout {
         @Override
         public int bytes(int index) {
             if (pairs instanceof StoredPairs stored) {
-                return bytesField(stored.keySize(index))
-                        + numberField(stored.createRevision(index))
-                        + numberField(stored.modRevision(index))
-                        + numberField(stored.version(index))
-                        + bytesField(stored.valueSize(index))
-                        + numberField(stored.lease(index));
+                return pairBytes(
+                        stored.keySize(index),
+                        stored.valueSize(index),
+                        stored.createRevision(index),
+                        stored.modRevision(index),
+                        stored.version(index),
+                        stored.lease(index));
             }
-            return pairBytes(pairs.get(index));
+            KeyValue pair = pairs.get(index);
+            return pairBytes(
+                    pair.key().size(),
+                    pair.value().size(),
+                    pair.createRevision(),
+                    pair.modRevision(),
+                    pair.version(),
+                    pair.lease());
         }
 
         @Override
@@ -117,13 +157,19 @@ final class ResultLayout {
     }
 
     /** Returns the size of a pair in protobuf's encoding. */
-    private static int pairBytes(KeyValue pair) {
-        return bytesField(pair.key().size())
-                + numberField(pair.createRevision())
-                + numberField(pair.modRevision())
-                + numberField(pair.version())
-                + bytesField(pair.value().size())
-                + numberField(pair.lease());
+    private static int pairBytes(
+            int keySize,
+            int valueSize,
+            long createRevision,
+            long modRevision,
+            long version,
+            long lease) {
+        return bytesField(keySize)
+                + numberField(createRevision)
+                + numberField(modRevision)
+                + numberField(version)
+                + bytesField(valueSize)
+                + numberField(lease);
     }
 
     private static int bytesField(int size) {

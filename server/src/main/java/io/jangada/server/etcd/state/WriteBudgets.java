@@ -61,7 +61,8 @@ public final class WriteBudgets {
         long keys = Math.max(GUARANTEED_KEYS, free / ResultSizeLimits.SORT_BYTES_PER_KEY);
         return ResultSizeLimits.onDisk(SCANNED_KEYS_MAX)
                 .rescanAbove(Math.min(keys, ResultSizeLimits.UNRESERVED_KEYS))
-                .limitSortedKeys(keys);
+                .limitSortedKeys(keys)
+                .sortInPasses();
     }
 
     /** Counts {@code result} until the batch ends. */

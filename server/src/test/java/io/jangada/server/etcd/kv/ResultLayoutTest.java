@@ -81,12 +81,15 @@ final class ResultLayoutTest {
     @ValueSource(booleans = {false, true})
     void everyKindOfResultIsEncodedAsAWhole(boolean onDisk) throws Exception {
         Store store = filled(onDisk);
+        Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.VERSION));
         Range none = Range.of(Span.of(Key.of("absent")));
         for (Range range :
                 List.of(
                         ALL,
                         ALL.limit(7),
                         ALL.limit(120),
+                        sorted,
+                        sorted.limit(120),
                         ALL.filter(new Range.Filter(90, 0, 0, 0)),
                         ALL.withKeysOnly(),
                         ALL.withCountOnly(),
@@ -125,7 +128,11 @@ final class ResultLayoutTest {
     }
 
     private static ResultBudget streaming() {
-        return ResultBudget.unlimited().streamAbove(0).rescanAbove(10);
+        return ResultBudget.unlimited()
+                .streamAbove(0)
+                .rescanAbove(10)
+                .limitSortedKeys(100)
+                .sortInPasses();
     }
 
     private static Result apply(Store store, Command command) {

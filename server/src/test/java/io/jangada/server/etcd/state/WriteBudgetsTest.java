@@ -41,21 +41,22 @@ final class WriteBudgetsTest {
     }
 
     private static boolean fits(Store store, Range range, ResultBudget budget) {
-        StoredPairs.release(store.range(range, budget));
+        Txn txn = new Txn(List.of(), List.of(range), List.of());
+        StoredPairs.release(store.apply(txn, Long.MAX_VALUE, budget));
         return !budget.isExceeded();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void resultsOfOneBatchShareTheFreeMemory(boolean onDisk) {
-        Store store = filled(onDisk, 600, 0);
-        long free = 700 * (onDisk ? ResultSizeLimits.SORT_BYTES_PER_KEY : 8);
+        Store store = filled(onDisk, 1_200, 0);
+        long free = 1_300 * (onDisk ? ResultSizeLimits.SORT_BYTES_PER_KEY : 8);
         WriteBudgets budgets = new WriteBudgets(Long.MAX_VALUE, () -> free);
-        assertThat(fits(store, SORTED, budgets.next(onDisk))).isTrue();
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next(onDisk))).isTrue();
         budgets.retain(store.range(ALL), onDisk);
-        assertThat(fits(store, SORTED, budgets.next(onDisk))).isFalse();
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next(onDisk))).isFalse();
         budgets.endBatch();
-        assertThat(fits(store, SORTED, budgets.next(onDisk))).isTrue();
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next(onDisk))).isTrue();
     }
 
     @Test
@@ -73,11 +74,15 @@ final class WriteBudgetsTest {
     void rangesAndDeletedPairsNeedNoFreeMemory() {
         Store store = filled(true, 1_500, 0);
         ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
-        Txn txn = new Txn(List.of(), List.of(ALL, new DeleteRange(Span.ALL, true)), List.of());
+        Txn txn =
+                new Txn(
+                        List.of(),
+                        List.of(ALL, SORTED, new DeleteRange(Span.ALL, true)),
+                        List.of());
         Result result = store.apply(txn, Long.MAX_VALUE, budget);
 
         assertThat(budget.isExceeded()).isFalse();
-        assertThat(ResultMemory.heapBytes(result, true)).isLessThan(2_000);
+        assertThat(ResultMemory.heapBytes(result, true)).isLessThan(3_000);
         assertThat(result).isEqualTo(filled(false, 1_500, 0).apply(txn, Long.MAX_VALUE));
     }
 
