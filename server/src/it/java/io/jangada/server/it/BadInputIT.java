@@ -245,15 +245,14 @@ final class BadInputIT {
         return command;
     }
 
-    /** Copies a member's data directory. The copy is not locked. */
+    /**
+     * Copies the files that identify a running member's data directory. Those of its checkpoints
+     * and its store may be renamed or deleted at any time.
+     */
     private Path copy(int i) throws IOException {
-        Path from = CLUSTER.data(i);
         Path to = folder.resolve("copy");
-        try (var files = Files.walk(from)) {
-            // Skip temporary files, which may be renamed during the copy.
-            for (Path file : files.filter(each -> !each.toString().endsWith(".tmp")).toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
+        for (String file : List.of("", "cluster", "member", "member/identity")) {
+            Files.copy(CLUSTER.data(i).resolve(file), to.resolve(file));
         }
         return to;
     }
