@@ -6,10 +6,6 @@ import io.jangada.kv.engine.StorageEngine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
@@ -37,13 +33,13 @@ public final class Assembly {
             return false;
         }
 
-        Store open(StoreState state, List<Lease> leases);
+        Store open(StoreState state, SortedLeases leases);
     }
 
     private final long revision;
     private final long compactRevision;
     private final boolean full;
-    private final List<Lease> leases = new ArrayList<>();
+    private SortedLeases leases = SortedLeases.EMPTY;
     private long leaseKeeper;
     private long leaseGrants;
     private final Target target;
@@ -119,7 +115,7 @@ public final class Assembly {
         check(
                 lease.remaining() >= 0 && lease.remaining() <= lease.ttl(),
                 "a lease has a remaining time that is out of range");
-        leases.add(lease);
+        leases = leases.with(lease);
     }
 
     /** Adds the next version. Versions come ordered by key, then by revision. */
@@ -160,13 +156,9 @@ public final class Assembly {
     /** Checks that the lease of a live key exists. */
     private void checkLease(@Nullable KeyValue newest) {
         long lease = newest == null ? 0 : newest.lease();
-        check(lease == 0 || isGranted(lease), "a key is attached to a lease that does not exist");
-    }
-
-    private boolean isGranted(long id) {
-        return Collections.binarySearch(
-                        leases, new Lease(id, 0, 0, 0), Comparator.comparingLong(Lease::id))
-                >= 0;
+        check(
+                lease == 0 || leases.find(lease) != null,
+                "a key is attached to a lease that does not exist");
     }
 
     private static boolean follows(KeyValue old, KeyValue version) {

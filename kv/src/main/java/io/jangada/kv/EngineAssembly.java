@@ -188,7 +188,7 @@ final class EngineAssembly implements Assembly.Target {
     }
 
     @Override
-    public Store open(StoreState state, List<Lease> leases) {
+    public Store open(StoreState state, SortedLeases leases) {
         for (Lease lease : leases) {
             buffer.put(Table.METADATA, Records.leaseKey(lease.id()), Records.encode(lease));
             buffer.writeIfFull();

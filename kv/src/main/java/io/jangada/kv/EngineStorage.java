@@ -10,8 +10,7 @@ import io.jangada.kv.engine.WriteBatch;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -125,11 +124,14 @@ final class EngineStorage implements VersionStorage {
         return record;
     }
 
-    private List<Lease> readLeases() {
-        List<Lease> leases = new ArrayList<>();
-        reader.cursor(Table.METADATA, Records.LEASES_START, Records.LEASES_END)
-                .map(record -> records.lease(record.value()))
-                .forEachRemaining(leases::add);
+    private SortedLeases readLeases() {
+        SortedLeases leases = SortedLeases.EMPTY;
+        Iterator<Lease> stored =
+                reader.cursor(Table.METADATA, Records.LEASES_START, Records.LEASES_END)
+                        .map(record -> records.lease(record.value()));
+        while (stored.hasNext()) {
+            leases = leases.with(stored.next());
+        }
         if (leases.size() != committed.leaseCount()) {
             throw corruption.record(
                     "it has " + leases.size() + " leases, expected " + committed.leaseCount());

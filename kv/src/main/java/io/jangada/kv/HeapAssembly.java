@@ -55,7 +55,7 @@ final class HeapAssembly implements Assembly.Target {
     }
 
     @Override
-    public Store open(StoreState state, List<Lease> leases) {
+    public Store open(StoreState state, SortedLeases leases) {
         return new Store(storage, state, leases);
     }
 }

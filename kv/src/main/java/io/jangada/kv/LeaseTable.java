@@ -3,7 +3,6 @@ package io.jangada.kv;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * All leases, which are always on the heap; the storage knows their keys. Only the writer changes
@@ -15,9 +14,7 @@ final class LeaseTable {
     static final long OVERHEAD = 256;
 
     private final VersionStorage storage;
-    private final ConcurrentSkipListMap<Long, Lease> byId = new ConcurrentSkipListMap<>();
-
-    private volatile int count;
+    private volatile SortedLeases byId;
 
     /**
      * The id of the current {@link LeaseKeeper}; 0 before the first. Accessed only by the writer.
@@ -29,8 +26,7 @@ final class LeaseTable {
 
     LeaseTable(VersionStorage storage, Snapshot snapshot) {
         this.storage = storage;
-        snapshot.all.forEach(lease -> byId.put(lease.id(), lease));
-        count = snapshot.all.size();
+        byId = snapshot.all;
         keeper = snapshot.keeper;
         grants = snapshot.grants;
     }
@@ -44,7 +40,7 @@ final class LeaseTable {
     }
 
     boolean has(long id) {
-        return byId.containsKey(id);
+        return find(id) != null;
     }
 
     long keeper() {
@@ -52,23 +48,18 @@ final class LeaseTable {
     }
 
     int count() {
-        return count;
+        return byId.size();
     }
 
     void grant(long id, long ttl) {
         long number = grants + 1;
         save(new Lease(id, number, ttl, ttl));
-        addToCount(1);
         grants = number;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the writer changes it.
-    private void addToCount(int change) {
-        count += change;
-    }
-
     private void save(Lease lease) {
-        byId.put(lease.id(), lease);
+        byId = byId.with(lease);
         storage.saveLease(lease.id(), lease);
     }
 
@@ -77,24 +68,25 @@ final class LeaseTable {
     }
 
     /** Removes a lease and returns the keys that were attached to it, in order. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the writer changes it.
     Iterable<Key> remove(long id) {
-        if (byId.remove(id) == null) {
+        if (!has(id)) {
             return List.of();
         }
-        addToCount(-1);
+        byId = byId.without(id);
         storage.saveLease(id, null);
         return storage.detachKeys(id);
     }
 
     void setRemaining(long id, long seconds) {
-        Lease old = byId.get(id);
+        Lease old = byId.find(id);
         if (old != null) {
             save(new Lease(id, old.number(), old.ttl(), Math.clamp(seconds, 0, old.ttl())));
         }
     }
 
     @Nullable Lease find(long id) {
-        return byId.get(id);
+        return byId.find(id);
     }
 
     /** The attached keys from {@code from} on, in order; none if the lease does not exist. */
@@ -103,24 +95,24 @@ final class LeaseTable {
     }
 
     /**
-     * A copy of the lease state for a snapshot.
+     * The lease state for a snapshot.
      *
      * @param keeper the id of the current {@link LeaseKeeper}; 0 before the first
      * @param grants how many leases were ever granted
      * @param all the leases, ordered by id
      */
-    record Snapshot(long keeper, long grants, List<Lease> all) {}
+    record Snapshot(long keeper, long grants, SortedLeases all) {}
 
     Snapshot snapshot() {
-        return new Snapshot(keeper, grants, all());
+        return new Snapshot(keeper, grants, byId);
     }
 
     /** All leases, ordered by id. */
     List<Lease> all() {
-        return List.copyOf(byId.values());
+        return byId;
     }
 
     long bytes() {
-        return OVERHEAD * count;
+        return OVERHEAD * count();
     }
 }

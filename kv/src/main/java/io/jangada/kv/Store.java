@@ -52,10 +52,10 @@ public final class Store {
 
     /** An empty store on the heap. */
     public Store() {
-        this(new HeapStorage(), StoreState.EMPTY, List.of());
+        this(new HeapStorage(), StoreState.EMPTY, SortedLeases.EMPTY);
     }
 
-    Store(VersionStorage storage, StoreState state, List<Lease> granted) {
+    Store(VersionStorage storage, StoreState state, SortedLeases granted) {
         this.storage = storage;
         leases =
                 new LeaseTable(

@@ -99,61 +99,6 @@ final class LeaseExpirer {
     /** A request to renew a lease, or to read its remaining time. */
     record LeaseQuery(boolean renew, long id) {}
 
-    private static final class TrackedLease {
-        private final Lease lease;
-        private long deadlineNanos;
-
-        /** A lower bound on the remaining time that the log records. */
-        private long checkpointSeconds;
-
-        /** How many checkpoints that lower the remaining time were proposed. */
-        private int lowerings;
-
-        private boolean revoking;
-        private long revokeProposedNanos;
-
-        /**
-         * The value of {@link LeaseHost#applyingAfter} when the grant was first seen, or {@link
-         * #IDLE} once that value has changed.
-         */
-        private long grantedAfter;
-
-        private TrackedLease(Lease lease, long now, long grantedAfter) {
-            this.grantedAfter = grantedAfter;
-            this.lease = lease;
-            this.checkpointSeconds = lease.remaining();
-            this.deadlineNanos = now + checkpointSeconds * NANOS_PER_SECOND;
-        }
-
-        private boolean isAlive(long now) {
-            return !revoking && now - deadlineNanos < 0;
-        }
-
-        private void renew(long now) {
-            deadlineNanos = now + lease.ttl() * NANOS_PER_SECOND;
-            grantedAfter = IDLE;
-        }
-
-        private long remainingSeconds(long now) {
-            return Math.max(0, deadlineNanos - now) / NANOS_PER_SECOND;
-        }
-
-        /**
-         * Lowers the checkpointed time. Returns an undo action, which has no effect after a later
-         * lowering.
-         */
-        private Runnable lowerCheckpoint(long seconds) {
-            long before = checkpointSeconds;
-            checkpointSeconds = seconds;
-            int now = ++lowerings;
-            return () -> {
-                if (lowerings == now) {
-                    checkpointSeconds = Math.max(checkpointSeconds, before);
-                }
-            };
-        }
-    }
-
     /** The outcome of a proposal by the expirer. */
     private enum ProposalStatus {
         APPLIED,
@@ -167,7 +112,7 @@ final class LeaseExpirer {
     private final LongSupplier clock;
     private final LongSupplier ids;
     private final Executor thread;
-    private final Map<Long, TrackedLease> leases = new HashMap<>();
+    private final TrackedLeases leases = new TrackedLeases();
 
     private long term;
 
@@ -180,6 +125,9 @@ final class LeaseExpirer {
     private @Nullable Store store;
     private long grants;
     private int revocationsInFlight;
+
+    /** The value of {@link LeaseHost#applyingAfter} when the held leases were first seen. */
+    private long heldAfter = IDLE;
 
     /**
      * @param clock a monotonic clock in nanoseconds
@@ -203,6 +151,7 @@ final class LeaseExpirer {
             return;
         }
         syncWithStore();
+        leases.removeDropped();
         holdUnacknowledged();
         revokeExpired();
         checkpointRemainingTimes();
@@ -256,19 +205,23 @@ final class LeaseExpirer {
         store = now;
         grants = granted;
         long nowNanos = clock.getAsLong();
+        boolean isHeld = observeApplying();
+        leases.sync(now.leases(), lease -> new TrackedLease(lease, nowNanos, isHeld), this::drop);
+    }
+
+    /**
+     * Releases the held leases if the state machine has advanced. Returns whether it is applying a
+     * batch.
+     */
+    private boolean observeApplying() {
         long applyingAfter = host.applyingAfter();
-        for (Lease lease : now.leases()) {
-            TrackedLease old = leases.get(lease.id());
-            if (old == null || old.lease.number() != lease.number()) {
-                drop(old);
-                leases.put(lease.id(), new TrackedLease(lease, nowNanos, applyingAfter));
+        if (applyingAfter != heldAfter && heldAfter != IDLE) {
+            for (int i = 0; i < leases.size(); i++) {
+                leases.get(i).held = false;
             }
         }
-        for (TrackedLease each : List.copyOf(leases.values())) {
-            if (now.lease(each.lease.id()) == null) {
-                drop(each);
-            }
-        }
+        heldAfter = applyingAfter;
+        return applyingAfter != IDLE;
     }
 
     /**
@@ -277,35 +230,37 @@ final class LeaseExpirer {
      */
     private void holdUnacknowledged() {
         long now = clock.getAsLong();
-        long applyingAfter = host.applyingAfter();
-        for (TrackedLease each : leases.values()) {
-            if (applyingAfter != IDLE && each.grantedAfter == applyingAfter) {
+        if (!observeApplying()) {
+            return;
+        }
+        for (int i = 0; i < leases.size(); i++) {
+            TrackedLease each = leases.get(i);
+            if (each.held && !each.revoking) {
                 each.deadlineNanos = now + each.checkpointSeconds * NANOS_PER_SECOND;
-            } else {
-                each.grantedAfter = IDLE;
             }
         }
     }
 
-    private void drop(@Nullable TrackedLease lease) {
-        if (lease != null && leases.remove(lease.lease.id(), lease) && lease.revoking) {
+    private void drop(TrackedLease lease) {
+        if (!lease.dropped && lease.revoking) {
             revocationsInFlight--;
         }
+        lease.dropped = true;
     }
 
     private void revokeExpired() {
         long now = clock.getAsLong();
-        for (TrackedLease each : List.copyOf(leases.values())) {
+        for (int i = 0; i < leases.size(); i++) {
+            TrackedLease each = leases.get(i);
             boolean due =
-                    each.revoking
-                            ? now - each.revokeProposedNanos >= REVOKE_RETRY_NANOS
-                            : shouldRevoke(each, now);
+                    now - each.deadlineNanos >= 0
+                            && (each.revoking || revocationsInFlight < REVOCATIONS_MAX);
             if (due && verifyStillGranted(each)) {
                 revocationsInFlight += each.revoking ? 0 : 1;
                 each.revoking = true;
-                each.revokeProposedNanos = now;
+                each.deadlineNanos = now + REVOKE_RETRY_NANOS;
                 propose(
-                        new LeaseRevoke(each.lease.id(), ownerToken),
+                        new LeaseRevoke(each.id, ownerToken),
                         // Whatever the result, the lease is gone once this is applied.
                         status -> {
                             if (status == ProposalStatus.APPLIED) {
@@ -321,26 +276,22 @@ final class LeaseExpirer {
      * same ID must not be revoked in its place.
      */
     private boolean verifyStillGranted(TrackedLease lease) {
-        Lease stored = host.store().lease(lease.lease.id());
-        if (stored != null && stored.number() == lease.lease.number()) {
+        Lease stored = host.store().lease(lease.id);
+        if (!lease.dropped && stored != null && stored.number() == lease.number) {
             return true;
         }
         drop(lease);
         return false;
     }
 
-    private boolean shouldRevoke(TrackedLease lease, long now) {
-        return revocationsInFlight < REVOCATIONS_MAX && now - lease.deadlineNanos >= 0;
-    }
-
     /** Checkpoints the leases whose remaining time is far below the one in the log. */
     private void checkpointRemainingTimes() {
         long now = clock.getAsLong();
         Map<TrackedLease, Runnable> undoActions = new LinkedHashMap<>();
-        for (TrackedLease each : List.copyOf(leases.values())) {
+        for (int i = 0; i < leases.size(); i++) {
+            TrackedLease each = leases.get(i);
             long remaining = each.remainingSeconds(now) + 1;
-            long step =
-                    Math.max(CHECKPOINT_STEP_SECONDS_MIN, each.lease.ttl() / CHECKPOINTS_PER_TTL);
+            long step = Math.max(CHECKPOINT_STEP_SECONDS_MIN, each.ttl / CHECKPOINTS_PER_TTL);
             boolean farBelow = !each.revoking && each.checkpointSeconds - remaining >= step;
             if (farBelow
                     && undoActions.size() < CHECKPOINT_LEASES_MAX
@@ -365,8 +316,7 @@ final class LeaseExpirer {
                 ownerToken,
                 tracked.stream()
                         .map(each ->
-                                new LeaseCheckpoint.Remaining(
-                                        each.lease.id(), seconds.applyAsLong(each)))
+                                new LeaseCheckpoint.Remaining(each.id, seconds.applyAsLong(each)))
                         .toList());
     }
 
@@ -533,8 +483,8 @@ final class LeaseExpirer {
                     seconds[i] = RETRY;
                 } else if (query.renew()) {
                     lease.renew(now);
-                    seconds[i] = lease.lease.ttl();
-                    if (lease.checkpointSeconds < lease.lease.ttl()) {
+                    seconds[i] = lease.ttl;
+                    if (lease.checkpointSeconds < lease.ttl) {
                         belowFullTtl.put(i, lease);
                     }
                 } else {
@@ -582,7 +532,7 @@ final class LeaseExpirer {
 
     /** Returns null also for a lease that was revoked but is still tracked. */
     private @Nullable TrackedLease find(long id) {
-        return host.store().lease(id) == null ? null : leases.get(id);
+        return host.store().lease(id) == null ? null : leases.find(id);
     }
 
     /**
@@ -594,12 +544,12 @@ final class LeaseExpirer {
         Map<TrackedLease, Integer> before = new HashMap<>();
         renewed.forEach(each -> before.put(each, each.lowerings));
         propose(
-                checkpoint(renewed, each -> each.lease.ttl()),
+                checkpoint(renewed, each -> each.ttl),
                 status -> {
                     if (status == ProposalStatus.APPLIED) {
                         before.forEach((each, lowerings) -> {
                             if (each.lowerings == lowerings) {
-                                each.checkpointSeconds = each.lease.ttl();
+                                each.checkpointSeconds = each.ttl;
                             }
                         });
                     }

@@ -1,0 +1,69 @@
+package io.jangada.server.etcd.lease;
+
+import io.jangada.kv.Lease;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What the leader knows about one grant of a lease. Owned by the lease thread. {@link LeaseLimit}
+ * counts on its size of 56 bytes.
+ */
+final class TrackedLease {
+    final long id;
+    final long number;
+    final long ttl;
+
+    /** When the lease expires; while {@link #revoking}, when the revocation is proposed again. */
+    long deadlineNanos;
+
+    /** A lower bound on the remaining time that the log records. */
+    long checkpointSeconds;
+
+    /** How many checkpoints that lower the remaining time were proposed. */
+    int lowerings;
+
+    boolean revoking;
+
+    /** Whether its time does not run yet, because the client may still wait for the grant. */
+    boolean held;
+
+    /** Whether the grant has ended. */
+    boolean dropped;
+
+    TrackedLease(Lease lease, long now, boolean held) {
+        this.id = lease.id();
+        this.number = lease.number();
+        this.ttl = lease.ttl();
+        this.held = held;
+        this.checkpointSeconds = lease.remaining();
+        this.deadlineNanos = now + TimeUnit.SECONDS.toNanos(checkpointSeconds);
+    }
+
+    boolean isAlive(long now) {
+        return !revoking && now - deadlineNanos < 0;
+    }
+
+    void renew(long now) {
+        deadlineNanos = now + TimeUnit.SECONDS.toNanos(ttl);
+        held = false;
+    }
+
+    long remainingSeconds(long now) {
+        return TimeUnit.NANOSECONDS.toSeconds(Math.max(0, deadlineNanos - now));
+    }
+
+    /**
+     * Lowers the checkpointed time. Returns an undo action, which has no effect after a later
+     * lowering.
+     */
+    Runnable lowerCheckpoint(long seconds) {
+        long before = checkpointSeconds;
+        checkpointSeconds = seconds;
+        int now = ++lowerings;
+        return () -> {
+            if (lowerings == now) {
+                checkpointSeconds = Math.max(checkpointSeconds, before);
+            }
+        };
+    }
+}
