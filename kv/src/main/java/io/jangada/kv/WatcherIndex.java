@@ -22,13 +22,17 @@ final class WatcherIndex {
     /** The watchers that receive the same events. */
     static final class Group {
         final EventFilter filter;
-        private final Set<Watcher> watchers = new LinkedHashSet<>();
+
+        /**
+         * Null while there is at most one watcher, as a set takes a quarter of a watcher's heap.
+         */
+        private @Nullable Set<Watcher> several;
 
         /**
          * A cached copy, as deliveries are far more frequent than changes of the set; null if
          * stale.
          */
-        private @Nullable List<Watcher> cachedList;
+        private @Nullable List<Watcher> cachedList = List.of();
 
         Group(EventFilter filter) {
             this.filter = filter;
@@ -39,9 +43,43 @@ final class WatcherIndex {
          */
         List<Watcher> watchers() {
             if (cachedList == null) {
-                cachedList = List.copyOf(watchers);
+                cachedList = List.copyOf(requireNonNull(several));
             }
             return cachedList;
+        }
+
+        private boolean isEmpty() {
+            return several == null && watchers().isEmpty();
+        }
+
+        private boolean add(Watcher watcher) {
+            if (isEmpty()) {
+                cachedList = List.of(watcher);
+                return true;
+            }
+            if (several == null) {
+                if (watchers().contains(watcher)) {
+                    return false;
+                }
+                several = new LinkedHashSet<>(watchers());
+            }
+            cachedList = null;
+            return several.add(watcher);
+        }
+
+        private boolean remove(Watcher watcher) {
+            if (several == null) {
+                boolean isMember = watchers().contains(watcher);
+                cachedList = isMember ? List.of() : cachedList;
+                return isMember;
+            }
+            boolean removed = several.remove(watcher);
+            cachedList = null;
+            if (several.size() == 1) {
+                cachedList = List.copyOf(several);
+                several = null;
+            }
+            return removed;
         }
     }
 
@@ -73,8 +111,7 @@ final class WatcherIndex {
             group = new Group(watcher.filter);
             ofSpan.add(group);
         }
-        size += group.watchers.add(watcher) ? 1 : 0;
-        group.cachedList = null;
+        size += group.add(watcher) ? 1 : 0;
     }
 
     /** The group with the filter of {@code watcher}; null if there is none. */
@@ -89,14 +126,13 @@ final class WatcherIndex {
 
     void remove(Watcher watcher) {
         Group group = groupOf(watcher);
-        if (group == null || !group.watchers.remove(watcher)) {
+        if (group == null || !group.remove(watcher)) {
             return;
         }
         size--;
-        group.cachedList = null;
         Span span = watcher.filter.span();
         List<Group> ofSpan = requireNonNull(groups.get(span));
-        if (group.watchers.isEmpty() && ofSpan.remove(group) && ofSpan.isEmpty()) {
+        if (group.isEmpty() && ofSpan.remove(group) && ofSpan.isEmpty()) {
             groups.remove(span);
             updateRangeIndex(span, ofSpan, -1);
         }
@@ -149,7 +185,7 @@ final class WatcherIndex {
     List<Watcher> all() {
         return groups.values().stream()
                 .flatMap(List::stream)
-                .flatMap(group -> group.watchers.stream())
+                .flatMap(group -> group.watchers().stream())
                 .toList();
     }
 

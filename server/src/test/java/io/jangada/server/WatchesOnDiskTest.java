@@ -46,6 +46,7 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Outcome;
 import io.jangada.server.etcd.lease.LeaseLimit;
+import io.jangada.server.memory.HeapPool;
 import io.jangada.server.memory.MemoryBudget;
 
 import org.junit.jupiter.api.AfterAll;
@@ -378,6 +379,9 @@ final class WatchesOnDiskTest {
 
     @Test
     void refusesLeasesBeyondTheirShareButAnswersARetry(@TempDir Path other) throws Exception {
+        MemoryBudget ofClass = MemoryBudget.current();
+        MemoryBudget.of(0, 0, 8 << 20, MemoryBudget.HeapSource.OPTIONS).install();
+        long limit = new HeapPool(8 << 20).bytesMax(HeapPool.Use.LEASES) / LeaseLimit.LEASE_BYTES;
         try (TestMember full = TestMember.start(other);
                 GuardedEngine _ = new GuardedEngine(full)) {
             LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(full.channel());
@@ -386,7 +390,6 @@ final class WatchesOnDiskTest {
             var first = LeaseGrpc.newBlockingStub(SessionCalls.attempt(full.channel(), session, 1));
             long revoked = first.leaseGrant(grant).getID();
             var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
-            long limit = LeaseLimit.ofBudget().leasesMax();
             for (long id = 1; full.replica().store().leaseCount() < limit - 1; ) {
                 List<CompletableFuture<?>> grants = new ArrayList<>();
                 for (long left = Math.min(500, limit - 1 - full.replica().store().leaseCount());
@@ -417,6 +420,12 @@ final class WatchesOnDiskTest {
                     .isEqualTo(limit);
             var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(last).build());
             assertThat(leases.leaseGrant(grant).getTTL()).isEqualTo(3600);
+
+            // Another member, which has a larger heap, may have proposed this.
+            var _ = propose(full, new LeaseGrant(-1, 3600)).join();
+            assertThat(full.replica().store().leaseCount()).isEqualTo(limit + 1);
+        } finally {
+            ofClass.install();
         }
     }
 

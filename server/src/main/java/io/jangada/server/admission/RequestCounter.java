@@ -9,22 +9,34 @@ import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
 
 import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Counts a request's bytes as they arrive, and passes them on. Subscribed without pooled objects,
  * it receives copies on the heap: a pooled frame would keep its whole socket buffer, which no limit
- * counts. Owned by the call's event loop.
+ * counts. It holds back the end of the request, without which the call does not start, until the
+ * request has its turn. Owned by the call's event loop.
  */
 final class RequestCounter implements Subscriber<HttpObject> {
+    /** How long a complete request waits for its turn. */
+    private static final long WAIT_SECONDS_MAX = 5;
+
     private final RequestMemoryLimit.Reservation reservation;
     private final HttpRequestWriter target;
     private final RuntimeException rejection;
+    private final ScheduledExecutorService eventLoop;
     private @Nullable Subscription source;
+    private @Nullable Future<?> waitTimer;
 
     RequestCounter(
             RequestMemoryLimit.Reservation reservation,
             HttpRequestWriter target,
-            RuntimeException rejection) {
+            RuntimeException rejection,
+            ScheduledExecutorService eventLoop) {
+        this.eventLoop = eventLoop;
         this.reservation = reservation;
         this.target = target;
         this.rejection = rejection;
@@ -53,6 +65,26 @@ final class RequestCounter implements Subscriber<HttpObject> {
 
     @Override
     public void onComplete() {
-        target.close();
+        if (reservation.tryTakeTurn(this::onWaitEnded)) {
+            target.close();
+        } else {
+            waitTimer = eventLoop.schedule(reservation::giveUp, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Called on any thread. */
+    private void onWaitEnded(boolean hasTurn) {
+        try {
+            eventLoop.execute(() -> {
+                Objects.requireNonNull(waitTimer).cancel(false);
+                if (hasTurn) {
+                    target.close();
+                } else {
+                    target.abort(rejection);
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // The member stops, and has closed the call's connection.
+        }
     }
 }

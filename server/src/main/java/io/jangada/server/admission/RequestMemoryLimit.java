@@ -10,15 +10,28 @@ import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.HeapPool.Use;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the memory of requests, from their first bytes until their responses start. The limit on
  * calls cannot do that: a few hundred requests of 1 MiB fill the memory before any of them is
  * complete. Ordinary and large requests have a pool each, so that large ones cannot crowd out the
  * others. Thread-safe.
+ *
+ * <p>A member keeps about three copies of a write while it processes it, and one before. An
+ * ordinary gRPC request is therefore received into a third, larger pool, and waits there for its
+ * turn.
  */
 public final class RequestMemoryLimit {
     /** A request up to this size is not counted; the limit on calls bounds those. */
@@ -27,18 +40,26 @@ public final class RequestMemoryLimit {
     /** A request above this size is large. The default request limit allows none. */
     static final long ORDINARY_BYTES_MAX = 2 << 20;
 
-    /** A member keeps about three copies of a write until it responds. */
     private static final int ORDINARY_HEAP_DIVISOR = 8;
-
     private static final int LARGE_HEAP_DIVISOR = 16;
+
+    /** A waiting request takes only this part of the ordinary pool, as JSON cannot wait. */
+    private static final int TURN_DIVISOR = 2;
 
     private final Pool ordinary;
     private final Pool large;
+    private final Pool arriving = new Pool(Long.MAX_VALUE);
 
-    /** Guarded by the enclosing limit. */
+    /** By how much the ordinary and the arriving requests together may grow. */
+    private final LongSupplier sharedFreeBytes;
+
+    /** In the order in which they became complete. Guarded by this. */
+    private final SequencedSet<Reservation> waiters = new LinkedHashSet<>();
+
+    /** Changed only under the lock of the enclosing limit. */
     private static final class Pool {
         final long bytesMax;
-        long reservedBytes;
+        final AtomicLong reservedBytes = new AtomicLong();
 
         Pool(long bytesMax) {
             this.bytesMax = bytesMax;
@@ -46,15 +67,29 @@ public final class RequestMemoryLimit {
     }
 
     RequestMemoryLimit(long ordinaryBytesMax, long largeBytesMax) {
-        this.ordinary = new Pool(ordinaryBytesMax);
-        this.large = new Pool(largeBytesMax);
+        this(ordinaryBytesMax, largeBytesMax, () -> Long.MAX_VALUE);
     }
 
-    /** Returns a limit of an eighth of the heap, and a sixteenth more for large requests. */
-    public static RequestMemoryLimit ofHeap() {
-        long heapBytes = MemoryBudget.current().heapBytes();
-        return new RequestMemoryLimit(
-                heapBytes / ORDINARY_HEAP_DIVISOR, heapBytes / LARGE_HEAP_DIVISOR);
+    private RequestMemoryLimit(
+            long ordinaryBytesMax, long largeBytesMax, LongSupplier sharedFreeBytes) {
+        this.ordinary = new Pool(ordinaryBytesMax);
+        this.large = new Pool(largeBytesMax);
+        this.sharedFreeBytes = sharedFreeBytes;
+    }
+
+    /**
+     * Returns the limit for a heap of this size. All but the large requests draw on {@code pool}.
+     */
+    public static RequestMemoryLimit of(long heapBytes, HeapPool pool) {
+        RequestMemoryLimit limit =
+                new RequestMemoryLimit(
+                        heapBytes / ORDINARY_HEAP_DIVISOR,
+                        heapBytes / LARGE_HEAP_DIVISOR,
+                        () -> pool.freeBytes(Use.REQUESTS));
+        pool.track(
+                Use.REQUESTS,
+                () -> limit.ordinary.reservedBytes.get() + limit.arriving.reservedBytes.get());
+        return limit;
     }
 
     /** Returns a limit that admits every request. */
@@ -64,49 +99,117 @@ public final class RequestMemoryLimit {
 
     /** The memory of one call's request. */
     public final class Reservation {
-        private Pool pool = ordinary;
+        private Pool pool;
         private long receivedBytes;
         private long heldBytes;
         private boolean released;
+        private @Nullable Consumer<Boolean> onWaitEnded;
 
-        private Reservation() {}
+        private Reservation(Pool pool) {
+            this.pool = pool;
+        }
 
         /**
          * Counts received bytes. Returns false if there is no room for them; the reservation is
          * then released, and the caller must reject the request. The only request of a pool always
          * has room.
          */
+        @SuppressWarnings("ReferenceEquality")
         public boolean tryAdd(int bytes) {
             receivedBytes += bytes;
             if (receivedBytes <= UNCOUNTED_BYTES) {
                 return true;
             }
             synchronized (RequestMemoryLimit.this) {
-                pool.reservedBytes -= heldBytes;
-                heldBytes = 0;
-                pool = receivedBytes > ORDINARY_BYTES_MAX ? large : ordinary;
-                long others = pool.reservedBytes;
-                if (released || (others > 0 && receivedBytes > pool.bytesMax - others)) {
-                    released = true;
+                Pool target = receivedBytes > ORDINARY_BYTES_MAX ? large : pool;
+                long growth = receivedBytes - (target == pool ? heldBytes : 0);
+                long total = target.reservedBytes.get() + growth;
+                boolean fits =
+                        total <= target.bytesMax
+                                && (target == large || growth <= sharedFreeBytes.getAsLong());
+                if (released || (total > receivedBytes && !fits)) {
+                    release();
                     return false;
                 }
-                heldBytes = receivedBytes;
-                pool.reservedBytes += heldBytes;
+                hold(target, receivedBytes);
+                admitWaiters();
                 return true;
+            }
+        }
+
+        private void hold(Pool target, long bytes) {
+            // Adds first, so that the other uses of the heap never see these bytes as free.
+            target.reservedBytes.addAndGet(bytes);
+            pool.reservedBytes.addAndGet(-heldBytes);
+            pool = target;
+            heldBytes = bytes;
+        }
+
+        /**
+         * Returns true if the complete request may be processed now. Otherwise it waits, and {@code
+         * onWaitEnded} is called once, under the limit's lock: with true at its turn, or with false
+         * if the reservation ends first.
+         */
+        @SuppressWarnings("ReferenceEquality")
+        boolean tryTakeTurn(Consumer<Boolean> onWaitEnded) {
+            if (receivedBytes <= UNCOUNTED_BYTES) {
+                return true;
+            }
+            synchronized (RequestMemoryLimit.this) {
+                if (released || pool != arriving || (waiters.isEmpty() && tryAdmit())) {
+                    return true;
+                }
+                this.onWaitEnded = onWaitEnded;
+                waiters.add(this);
+                return false;
+            }
+        }
+
+        private boolean tryAdmit() {
+            long others = ordinary.reservedBytes.get();
+            boolean fits = others == 0 || others + heldBytes <= ordinary.bytesMax / TURN_DIVISOR;
+            if (fits) {
+                hold(ordinary, heldBytes);
+            }
+            return fits;
+        }
+
+        /** Ends the reservation if it still waits. */
+        void giveUp() {
+            synchronized (RequestMemoryLimit.this) {
+                if (waiters.contains(this)) {
+                    release();
+                }
             }
         }
 
         void release() {
             synchronized (RequestMemoryLimit.this) {
-                pool.reservedBytes -= heldBytes;
-                heldBytes = 0;
+                hold(pool, 0);
                 released = true;
+                if (waiters.remove(this)) {
+                    Objects.requireNonNull(onWaitEnded).accept(false);
+                }
+                admitWaiters();
             }
         }
     }
 
+    private void admitWaiters() {
+        while (!waiters.isEmpty() && waiters.getFirst().tryAdmit()) {
+            Objects.requireNonNull(waiters.removeFirst().onWaitEnded).accept(true);
+        }
+    }
+
     Reservation newReservation() {
-        return new Reservation();
+        return new Reservation(ordinary);
+    }
+
+    /**
+     * Returns a reservation whose request must {@linkplain Reservation#tryTakeTurn take a turn}.
+     */
+    Reservation newWaitingReservation() {
+        return new Reservation(arriving);
     }
 
     /**
@@ -114,7 +217,11 @@ public final class RequestMemoryLimit {
      * call's event loop.
      */
     public Reservation reserve(ServiceRequestContext call) {
-        Reservation reservation = newReservation();
+        return endWithResponse(call, newReservation());
+    }
+
+    private static Reservation endWithResponse(
+            ServiceRequestContext call, Reservation reservation) {
         CompletableFuture<?> _ =
                 call.log()
                         .whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
@@ -146,8 +253,10 @@ public final class RequestMemoryLimit {
                 }
                 call.setMaxRequestLength(lengthMax);
                 HttpRequestWriter counted = HttpRequest.streaming(request.headers());
+                Reservation reservation = endWithResponse(call, newWaitingReservation());
                 request.subscribe(
-                        new RequestCounter(reserve(call), counted, rejection), call.eventLoop());
+                        new RequestCounter(reservation, counted, rejection, call.eventLoop()),
+                        call.eventLoop());
                 call.updateRequest(counted);
                 return grpc.serve(call, counted);
             }

@@ -34,6 +34,7 @@ import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.ReadmissionService;
 import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.kv.NestedTxnParser;
+import io.jangada.server.etcd.lease.LeaseLimit;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
@@ -64,6 +65,7 @@ import io.jangada.server.etcd.watch.WatchBatchTransport;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.memory.HeapPool;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 import io.jangada.server.streaming.StreamedMessageTransport;
 
@@ -114,14 +116,17 @@ public final class Services {
     private final List<ServerServiceDefinition> definitions;
     private final GrpcMetricsInterceptor callCounter;
     private final ResponseMemory responseMemory;
+    private final HeapPool heapPool;
     private final int receiveBytesMax;
 
     private Services(
             List<ServerServiceDefinition> definitions,
             GrpcMetricsInterceptor callCounter,
             ResponseMemory responseMemory,
+            HeapPool heapPool,
             int receiveBytesMax) {
         this.responseMemory = responseMemory;
+        this.heapPool = heapPool;
         this.definitions = definitions;
         this.callCounter = callCounter;
         this.receiveBytesMax = receiveBytesMax;
@@ -146,6 +151,8 @@ public final class Services {
             boolean timed) {
         Guard guard = new Guard(users.auth());
         RequestExecutor calls = new RequestExecutor(replica, limits, guard);
+        LeaseLimit.track(calls.heapPool(), replica::store);
+        watching.memory().drawOn(calls.heapPool());
         LockClaims claims = new LockClaims(replica);
         ClusterService cluster = new ClusterService(calls, reconfiguring);
         List<BindableService> built =
@@ -178,6 +185,7 @@ public final class Services {
                         .toList(),
                 counter,
                 calls.responseMemory(),
+                calls.heapPool(),
                 bounds.receiveBytesMax());
     }
 
@@ -210,6 +218,10 @@ public final class Services {
 
     public ResponseMemory responseMemory() {
         return responseMemory;
+    }
+
+    public HeapPool heapPool() {
+        return heapPool;
     }
 
     /** Returns the services as JSON, at the paths of etcd's gateway. */

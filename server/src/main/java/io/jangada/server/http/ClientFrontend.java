@@ -24,6 +24,7 @@ import io.jangada.server.direct.UnaryFastPath;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
 import io.netty.channel.ChannelOption;
@@ -97,7 +98,8 @@ public final class ClientFrontend implements AutoCloseable {
             throws StartupException {
         List<Server> servers = new ArrayList<>();
         ClientConnections connections = new ClientConnections();
-        RequestMemoryLimit requestMemory = RequestMemoryLimit.ofHeap();
+        RequestMemoryLimit requestMemory =
+                RequestMemoryLimit.of(MemoryBudget.current().heapBytes(), services.heapPool());
         SortedMap<String, HttpService> httpServices =
                 plainHttpServices(config.http(), services.gateway(requestMemory), healthEndpoints);
         List<MemberUrl> httpUrls = config.http().urls();

@@ -135,7 +135,7 @@ final class LeaseListings {
         out.onCompleted();
     }
 
-    private ResponseReservation reserve(CallContext call, long bytes) {
+    ResponseReservation reserve(CallContext call, long bytes) {
         ResponseReservation reservation = memory.newReservation(call);
         if (!reservation.tryResize(bytes)) {
             throw memory.exhausted();

@@ -9,6 +9,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.lease.LeaseExpirer.LeaseQuery;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -171,7 +172,9 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         } catch (RuntimeException | Error fault) {
             // An uncaught exception would cancel the periodic task, and no lease would expire
             // again.
-            LOG.log(System.Logger.Level.ERROR, "lease expiry check failed", fault);
+            String advice =
+                    fault instanceof OutOfMemoryError ? "; " + MemoryBudget.current().advice() : "";
+            LOG.log(System.Logger.Level.ERROR, "lease expiry check failed" + advice, fault);
         }
     }
 

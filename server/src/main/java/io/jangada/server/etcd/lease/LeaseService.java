@@ -27,13 +27,13 @@ import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -42,10 +42,6 @@ import java.util.function.Function;
 
 /** etcd's Lease service. The keys attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
-    /** Orders leases by their checkpointed remaining time, then by the order of their grants. */
-    private static final Comparator<Lease> BY_EXPIRY =
-            Comparator.comparingLong(Lease::remaining).thenComparingLong(Lease::number);
-
     /** For how long a pending renewal holds back the later responses on its stream. */
     private static final long IN_ORDER_WAIT_NANOS = 500_000_000;
 
@@ -84,7 +80,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                                 .build();
         Store store = executor.replica().store();
         // An ID that is in use gets its usual error.
-        Status full = store.lease(id) == null ? LeaseLimit.ofBudget().check(store) : null;
+        Status full = store.lease(id) == null ? LeaseLimit.check(executor.heapPool(), store) : null;
         if (full == null) {
             executor.propose(new LeaseGrant(id, ttl), out, toResponse);
         } else {
@@ -407,8 +403,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private void sendLeases(CallContext call, StreamObserver<LeaseLeasesResponse> out) {
         Store store = executor.replica().store();
-        long[] ids = store.leases().stream().sorted(BY_EXPIRY).mapToLong(Lease::id).toArray();
+        List<Lease> leases = store.leases();
+        ResponseReservation sorting =
+                listings.reserve(call, (long) LeaseOrder.SORT_BYTES * leases.size());
+        long[] ids = LeaseOrder.idsByExpiry(leases);
         checkRead(call, guard.isEnabled() ? Arrays.stream(ids).boxed().toList() : List.of(), store);
+        sorting.clear();
         LeaseLeasesResponse head =
                 LeaseLeasesResponse.newBuilder()
                         .setHeader(executor.header(store.revision()))

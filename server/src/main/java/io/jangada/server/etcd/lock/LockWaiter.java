@@ -139,7 +139,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
             claim(leaseId);
             return;
         }
-        Status full = LeaseLimit.ofBudget().check(executor.replica().store());
+        Status full = LeaseLimit.check(executor.heapPool(), executor.replica().store());
         if (full != null) {
             fail(full.asRuntimeException());
             return;

@@ -27,6 +27,8 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,9 @@ public final class RequestExecutor {
     private final Replica replica;
     private final Limits limits;
     private final Guard guard;
-    private final ResponseMemory responseMemory = ResponseMemory.ofBudget();
+    private final HeapPool heapPool = new HeapPool(MemoryBudget.current().heapBytes());
+    private final ResponseMemory responseMemory =
+            ResponseMemory.of(MemoryBudget.current(), heapPool);
     private final StoreReaders readers = new StoreReaders();
 
     /** Takes over the result of a write, whose pairs may still be on disk. */
@@ -74,6 +78,10 @@ public final class RequestExecutor {
 
     public ResponseMemory responseMemory() {
         return responseMemory;
+    }
+
+    public HeapPool heapPool() {
+        return heapPool;
     }
 
     public StoreReaders readers() {

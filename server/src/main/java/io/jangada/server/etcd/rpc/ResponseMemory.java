@@ -3,6 +3,8 @@ package io.jangada.server.etcd.rpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.HeapPool.Use;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.PrometheusWriter;
 
@@ -13,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The memory of all responses that clients have not read yet. Each call holds its part in a {@link
@@ -56,15 +59,20 @@ public final class ResponseMemory {
         private final long bytesMax;
         private final AtomicLong used = new AtomicLong();
 
-        private Pool(long bytesMax) {
+        /** What the member's other uses of the heap leave. */
+        private final LongSupplier sharedFreeBytes;
+
+        private Pool(long bytesMax, LongSupplier sharedFreeBytes) {
             this.bytesMax = bytesMax;
+            this.sharedFreeBytes = sharedFreeBytes;
         }
 
         boolean tryAdd(long bytes) {
             long before;
             do {
                 before = used.get();
-                if (bytes > 0 && before + bytes > bytesMax) {
+                if (bytes > 0
+                        && (before + bytes > bytesMax || bytes > sharedFreeBytes.getAsLong())) {
                     return false;
                 }
             } while (!used.compareAndSet(before, before + bytes));
@@ -97,17 +105,28 @@ public final class ResponseMemory {
      * @param advice how the operator gets more memory, for error messages
      */
     public ResponseMemory(long bytesMax, Timeouts timeouts, String advice) {
+        this(bytesMax, timeouts, advice, () -> Long.MAX_VALUE);
+    }
+
+    private ResponseMemory(
+            long bytesMax, Timeouts timeouts, String advice, LongSupplier sharedFreeBytes) {
         this.bytesMax = bytesMax;
         this.timeouts = timeouts;
         this.advice = advice;
-        this.small = new Pool(bytesMax / 8);
-        this.general = new Pool(ResultSizeLimits.oneResponseBytesMax(bytesMax));
+        this.small = new Pool(bytesMax / 8, () -> Long.MAX_VALUE);
+        this.general = new Pool(ResultSizeLimits.oneResponseBytesMax(bytesMax), sharedFreeBytes);
     }
 
-    static ResponseMemory ofBudget() {
-        MemoryBudget budget = MemoryBudget.current();
-        return new ResponseMemory(
-                ResultSizeLimits.responseBytesMax(budget), Timeouts.DEFAULT, budget.advice());
+    /** All but the small responses also draw on {@code heap}. */
+    static ResponseMemory of(MemoryBudget budget, HeapPool heap) {
+        ResponseMemory memory =
+                new ResponseMemory(
+                        ResultSizeLimits.responseBytesMax(budget),
+                        Timeouts.DEFAULT,
+                        budget.advice(),
+                        () -> heap.freeBytes(Use.RESPONSES));
+        heap.track(Use.RESPONSES, memory.general.used::get);
+        return memory;
     }
 
     /** Returns the memory of a response that is sent as a whole, from its size in protobuf. */
@@ -129,7 +148,8 @@ public final class ResponseMemory {
 
     /** Returns what a new reservation can get at once. */
     public long freeBytes() {
-        return Math.max(0, general.bytesMax - general.used.get());
+        return Math.clamp(
+                general.bytesMax - general.used.get(), 0, general.sharedFreeBytes.getAsLong());
     }
 
     public long reservedBytes() {
@@ -155,7 +175,8 @@ public final class ResponseMemory {
         return Status.RESOURCE_EXHAUSTED
                 .withDescription(
                         ("etcdserver: too many requests: responses that clients have not read yet"
-                             + " take this member's %d bytes for responses; retry, or %s")
+                             + " take what this member's leases, watchers and requests leave of its"
+                             + " %d bytes for responses; retry, or %s")
                                 .formatted(bytesMax, advice))
                 .asRuntimeException();
     }

@@ -2,6 +2,8 @@ package io.jangada.server.etcd.watch;
 
 import io.grpc.Status;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.HeapPool.Use;
 import io.jangada.server.memory.MemoryBudget;
 
 /**
@@ -34,12 +36,18 @@ public record WatchMemory(
 
     static WatchMemory of(long heapBytes, long directBytes, String advice) {
         return new WatchMemory(
-                new WatchMemoryLimit(heapBytes / 5),
+                new WatchMemoryLimit(new HeapPool(heapBytes).bytesMax(Use.WATCHES)),
                 new WatchMemoryLimit(heapBytes / 12),
                 new WatchMemoryLimit(heapBytes / 16),
                 new WatchMemoryLimit(directBytes / 8),
                 heapBytes / 4,
                 advice);
+    }
+
+    /** Makes {@link #calls} share {@code pool} with the member's other uses of the heap. */
+    public void drawOn(HeapPool pool) {
+        pool.track(Use.WATCHES, calls::reservedBytes);
+        calls.limitTo(() -> pool.freeBytes(Use.WATCHES));
     }
 
     /** Reserves the memory of a call, and {@code extraBytes}, until the call has ended. */
@@ -68,7 +76,7 @@ public record WatchMemory(
     /** The error of a call or a watcher for which {@link #calls} has no room. */
     public Status tooManyCalls() {
         return Status.RESOURCE_EXHAUSTED.withDescription(
-                "etcdserver: watch, lock and election calls take all of their %d bytes of this member's memory; use another member, or %s"
-                        .formatted(calls.bytesMax(), advice));
+                "etcdserver: watch, lock and election calls take %d bytes of this member's memory, and its leases and other calls leave no more; use another member, or %s"
+                        .formatted(calls.reservedBytes(), advice));
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.watch;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** One share of the {@link WatchMemory}, and how much of it is in use. Thread-safe. */
 public final class WatchMemoryLimit {
@@ -10,9 +11,15 @@ public final class WatchMemoryLimit {
     private final long bytesMax;
     private final AtomicLong reservedBytes = new AtomicLong();
     private volatile long contendedUntilNanos = System.nanoTime();
+    private volatile LongSupplier sharedFreeBytes = () -> Long.MAX_VALUE;
 
     WatchMemoryLimit(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /** From now on, a reservation must also fit into these free bytes. */
+    void limitTo(LongSupplier freeBytes) {
+        sharedFreeBytes = freeBytes;
     }
 
     long bytesMax() {
@@ -30,7 +37,8 @@ public final class WatchMemoryLimit {
 
     /** Reserves {@code bytes} if the total then is at most {@code ceiling}. */
     boolean tryReserve(long bytes, long ceiling) {
-        if (reservedBytes.addAndGet(bytes) > ceiling) {
+        boolean fits = bytes <= sharedFreeBytes.getAsLong();
+        if (reservedBytes.addAndGet(bytes) > ceiling || !fits) {
             release(bytes);
             markContended();
             return false;
