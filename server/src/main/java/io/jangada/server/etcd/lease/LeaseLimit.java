@@ -26,29 +26,26 @@ public final class LeaseLimit {
 
     /** Makes the leases draw on {@code pool}, and warns if the store has too many already. */
     public static void track(HeapPool pool, Supplier<Store> stores) {
-        pool.track(Use.LEASES, () -> heapBytes(stores.get()));
-        String warning = describeExcess(pool, stores.get());
+        pool.track(Use.LEASES, () -> LEASE_BYTES * countedLeases(stores.get()));
+        String warning = describeExcess(pool, countedLeases(stores.get()));
         if (warning != null) {
             LOG.log(Level.WARNING, warning);
         }
     }
 
     /** A store on the heap counts its leases against its quota instead. */
-    private static long heapBytes(Store store) {
-        return store.isOnDisk() ? (long) LEASE_BYTES * store.leaseCount() : 0;
+    private static long countedLeases(Store store) {
+        return store.isOnDisk() ? store.leaseCount() : 0;
     }
 
     /** An upgrade, a restore or a lower budget can leave more leases than the member grants. */
-    static @Nullable String describeExcess(HeapPool pool, Store store) {
-        long bytesMax = pool.bytesMax(Use.LEASES);
-        return heapBytes(store) <= bytesMax
+    static @Nullable String describeExcess(HeapPool pool, long leases) {
+        long leasesMax = pool.bytesMax(Use.LEASES) / LEASE_BYTES;
+        return leases <= leasesMax
                 ? null
                 : ("the store has %d leases, but this member has memory for %d; it keeps them all,"
                                 + " grants no more, and may run out of heap as the leader; %s")
-                        .formatted(
-                                store.leaseCount(),
-                                bytesMax / LEASE_BYTES,
-                                MemoryBudget.current().advice());
+                        .formatted(leases, leasesMax, MemoryBudget.current().advice());
     }
 
     /** Returns the error for one more grant, or null if there is room. */

@@ -27,8 +27,8 @@ public record WatchMemory(
     /** The heap of one open call, most of it in Armeria and Netty. */
     static final int CALL_BYTES = 10 << 10;
 
-    /** The heap of one watcher without its keys, if no other has the same range. */
-    static final int WATCHER_BYTES = 672;
+    /** The heap of one watcher without its keys, if it has its own range and is catching up. */
+    static final int WATCHER_BYTES = 512;
 
     static WatchMemory of(MemoryBudget budget) {
         return of(budget.heapBytes(), budget.directBytes(), budget.advice());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
@@ -183,5 +185,20 @@ final class ResponseMemoryTest {
         public void whenEnded(Runnable action) {
             var _ = ended.thenRun(action);
         }
+    }
+
+    @Test
+    void largeResponsesGetWhatLeasesLeaveOfThePool() {
+        long heap = 200 << 20;
+        HeapPool pool = new HeapPool(heap);
+        ResponseMemory shared =
+                ResponseMemory.of(
+                        MemoryBudget.of(0, 0, heap, MemoryBudget.HeapSource.BUDGET), pool);
+        assertThat(shared.freeBytes()).isEqualTo(shared.reservationBytesMax());
+        pool.track(HeapPool.Use.LEASES, () -> pool.bytesMax(HeapPool.Use.LEASES));
+        assertThat(shared.freeBytes()).isEqualTo(heap / 8);
+        assertThat(shared.general.tryAdd(heap / 8)).isTrue();
+        assertThat(shared.general.tryAdd(1)).isFalse();
+        assertThat(shared.small.tryAdd(1)).isTrue();
     }
 }
