@@ -25,6 +25,7 @@ import java.util.concurrent.Callable;
             RestartCommand.class,
             JoinCommand.class,
             StoreCommand.class,
+            CapacityCommand.class,
             MicroCommand.class
         },
         mixinStandardHelpOptions = true,

@@ -32,8 +32,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs three members of Jangada or etcd as processes on loopback. It stops only processes that it
- * started.
+ * Runs the members of Jangada or etcd, usually three, as processes on loopback. It stops only
+ * processes that it started.
  */
 final class ProcessCluster implements AutoCloseable {
     /** The servers that can be measured. All accept etcd's flags. */
@@ -57,7 +57,7 @@ final class ProcessCluster implements AutoCloseable {
             if (this == ETCD) {
                 return List.of("etcd", "--log-level", "error");
             }
-            String launcher = Path.of(System.getProperty("jangada.root"), "jangada").toString();
+            String launcher = launcher();
             return this == JANGADA
                     ? List.of(launcher, "server", "--log-level", "warn")
                     : List.of(
@@ -87,6 +87,7 @@ final class ProcessCluster implements AutoCloseable {
     private static final ByteString READY = ByteString.copyFromUtf8("ready");
 
     final ServerProduct product;
+    private final int founders;
     private final Path directory;
     private final ResourceLimits limits;
     private List<String> flags;
@@ -97,14 +98,19 @@ final class ProcessCluster implements AutoCloseable {
     private final List<ManagedChannel> control = new ArrayList<>();
 
     private ProcessCluster(
-            ServerProduct product, Path directory, ResourceLimits limits, List<String> flags)
+            ServerProduct product,
+            int founders,
+            Path directory,
+            ResourceLimits limits,
+            List<String> flags)
             throws IOException {
         this.product = product;
+        this.founders = founders;
         this.directory = directory;
         this.limits = limits;
         this.flags = flags;
-        this.clientPorts = LoopbackPorts.free(MEMBERS);
-        this.peerPorts = LoopbackPorts.free(MEMBERS);
+        this.clientPorts = LoopbackPorts.free(founders);
+        this.peerPorts = LoopbackPorts.free(founders);
     }
 
     /** Starts three members with their data under {@code directory}, and waits until all serve. */
@@ -122,13 +128,23 @@ final class ProcessCluster implements AutoCloseable {
     static ProcessCluster start(
             ServerProduct product, Path directory, ResourceLimits limits, List<String> flags)
             throws IOException {
-        ProcessCluster cluster = new ProcessCluster(product, directory, limits, flags);
+        return start(new ProcessCluster(product, MEMBERS, directory, limits, flags));
+    }
+
+    /** Starts a cluster of one member of Jangada. */
+    static ProcessCluster startSingle(Path directory) throws IOException {
+        return start(
+                new ProcessCluster(
+                        ServerProduct.JANGADA, 1, directory, ResourceLimits.NONE, List.of()));
+    }
+
+    private static ProcessCluster start(ProcessCluster cluster) throws IOException {
         try {
-            for (int i = 0; i < MEMBERS; i++) {
+            for (int i = 0; i < cluster.founders; i++) {
                 cluster.addMember(i);
             }
             cluster.awaitReady();
-            IntStream.range(0, MEMBERS).forEach(cluster::awaitServing);
+            IntStream.range(0, cluster.founders).forEach(cluster::awaitServing);
             return cluster;
         } catch (IOException | RuntimeException failed) {
             cluster.close();
@@ -162,7 +178,7 @@ final class ProcessCluster implements AutoCloseable {
                         "--initial-cluster",
                         initialCluster(),
                         "--initial-cluster-state",
-                        i < MEMBERS ? "new" : "existing",
+                        i < founders ? "new" : "existing",
                         "--quota-backend-bytes",
                         Long.toString(64L << 30)));
         command.addAll(flags);
@@ -171,13 +187,41 @@ final class ProcessCluster implements AutoCloseable {
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-        builder.environment().put("JANGADA_NO_BUILD", "1");
-        builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
+        useCurrentBuild(builder);
         if (!limits.heap.isEmpty()) {
             builder.environment()
                     .merge("JANGADA_JAVA_OPTS", "-Xmx" + limits.heap, ProcessCluster::joinOptions);
         }
         return builder.start();
+    }
+
+    /** Returns the path of the {@code jangada} command. */
+    static String launcher() {
+        return Path.of(System.getProperty("jangada.root"), "jangada").toString();
+    }
+
+    /** Makes the launcher use the jars and the JDK of this process. */
+    static void useCurrentBuild(ProcessBuilder builder) {
+        builder.environment().put("JANGADA_NO_BUILD", "1");
+        builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
+    }
+
+    /** Returns the flags that tell {@code snapshot restore} where and as what the member runs. */
+    List<String> restoreFlags(int index) {
+        return List.of(
+                "--name=m" + index,
+                "--data-dir=" + dataDirectories.get(index),
+                "--initial-cluster=" + initialCluster(),
+                "--initial-advertise-peer-urls=" + url(peerPorts.get(index)));
+    }
+
+    String clientUrl(int index) {
+        return url(clientPorts.get(index));
+    }
+
+    /** Deletes the data directory of a stopped member. */
+    void deleteData(int index) throws IOException {
+        RunDirectory.delete(dataDirectories.get(index));
     }
 
     private static String joinOptions(String first, String second) {
@@ -352,7 +396,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     int size() {
-        return MEMBERS;
+        return founders;
     }
 
     private void awaitReady() {

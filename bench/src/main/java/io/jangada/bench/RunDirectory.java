@@ -25,6 +25,18 @@ final class RunDirectory {
         return createUnder(directory != null ? directory : Path.of(".jangada", "bench"));
     }
 
+    /** Throws, with {@code advice} in the message, unless the disk has {@code bytes} free. */
+    void requireFreeBytes(double bytes, String advice) throws IOException {
+        Path run = create();
+        long free = Files.getFileStore(run).getUsableSpace();
+        delete(run);
+        if (bytes > free) {
+            throw new IOException(
+                    "the run needs %.0f MiB of disk, but %d MiB are free; %s or choose --dir"
+                            .formatted(bytes / (1 << 20), free >> 20, advice));
+        }
+    }
+
     static Path createUnder(Path parent) throws IOException {
         Files.createDirectories(parent);
         if (Files.getFileStore(parent).type().equals("tmpfs")) {

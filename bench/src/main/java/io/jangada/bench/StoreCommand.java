@@ -9,7 +9,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -79,7 +78,7 @@ final class StoreCommand implements Callable<Integer> {
                             .formatted(keys, scale, times));
         }
         if (keys > 0) {
-            requireDiskSpace((long) keys * scale);
+            folder.requireFreeBytes((double) keys * scale * DISK_BYTES_PER_KEY, "lower --scale");
             StoreCost small = compareWithEtcd(keys);
             if (scale > 1) {
                 StoreCost large = compareWithEtcd((long) keys * scale);
@@ -90,18 +89,6 @@ final class StoreCommand implements Callable<Integer> {
             compareWithMemory();
         }
         return 0;
-    }
-
-    private void requireDiskSpace(long count) throws IOException {
-        Path run = folder.create();
-        long free = Files.getFileStore(run).getUsableSpace();
-        RunDirectory.delete(run);
-        if (count > free / DISK_BYTES_PER_KEY) {
-            throw new IOException(
-                    "%d keys need %d MiB of disk, but %d MiB are free; lower --scale or choose --dir"
-                            .formatted(
-                                    count, count / ((1 << 20) / DISK_BYTES_PER_KEY), free >> 20));
-        }
     }
 
     private StoreCost compareWithEtcd(long count) throws IOException, InterruptedException {

@@ -20,13 +20,16 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills a store with distinct keys and random values, in sequential transactions of 100 puts. The
- * keys arrive in no order, as ascending keys are the best case of every storage engine.
+ * Fills a store with distinct keys and random values, in sequential transactions of 100 puts, or of
+ * 1 MiB if that is less. The keys arrive in no order, as ascending keys are the best case of every
+ * storage engine.
  */
 final class StoreFiller {
 
-    private static final int VALUE_BYTES = 1024;
-    private static final int PUTS_PER_TXN = 100;
+    static final int TXN_BYTES_MAX = 1 << 20;
+
+    private static final int DEFAULT_VALUE_BYTES = 1024;
+    private static final int TXN_PUTS_MAX = 100;
     private static final int CLIENTS = 20;
     private static final int SAMPLE_KEYS = 2000;
 
@@ -34,14 +37,22 @@ final class StoreFiller {
     private static final long SCATTER = 0x9e3779b97f4a7c15L;
 
     private final ProcessCluster cluster;
+    private final int valueBytes;
+    private final int putsPerTxn;
 
     StoreFiller(ProcessCluster cluster) {
+        this(cluster, DEFAULT_VALUE_BYTES);
+    }
+
+    StoreFiller(ProcessCluster cluster, int valueBytes) {
         this.cluster = cluster;
+        this.valueBytes = valueBytes;
+        this.putsPerTxn = Math.min(TXN_PUTS_MAX, TXN_BYTES_MAX / valueBytes);
     }
 
     /** Writes until {@code bytes} of values are stored. */
     void fill(long bytes) {
-        fillKeys(Math.ceilDiv(bytes, VALUE_BYTES));
+        fillKeys(Math.ceilDiv(bytes, valueBytes));
     }
 
     /** Writes the keys with the numbers from 0 up to {@code keys}. */
@@ -49,8 +60,8 @@ final class StoreFiller {
         ManagedChannel channel = cluster.connect(cluster.leader());
         try {
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-            for (long first = 0; first < keys; first += PUTS_PER_TXN) {
-                TxnRequest txn = transaction(first, Math.min(keys, first + PUTS_PER_TXN));
+            for (long first = 0; first < keys; first += putsPerTxn) {
+                TxnRequest txn = transaction(first, Math.min(keys, first + putsPerTxn));
                 var _ =
                         Polling.until(
                                 cluster.product.label + " accepted no write",
@@ -116,13 +127,13 @@ final class StoreFiller {
         return ByteString.copyFromUtf8("fill-" + HexFormat.of().toHexDigits(number * SCATTER));
     }
 
-    private static ByteString value(long number) {
-        byte[] value = new byte[VALUE_BYTES];
+    private ByteString value(long number) {
+        byte[] value = new byte[valueBytes];
         new SplittableRandom(number).split().nextBytes(value);
         return ByteString.copyFrom(value);
     }
 
-    private static TxnRequest transaction(long first, long end) {
+    private TxnRequest transaction(long first, long end) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (long number = first; number < end; number++) {
             txn.addSuccess(
