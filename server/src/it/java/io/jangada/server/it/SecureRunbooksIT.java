@@ -249,8 +249,8 @@ final class SecureRunbooksIT {
 
     private void repairSingleMember() throws IOException {
         String marker = "this entry is damaged";
-        a.call(client -> client.put("lost", marker));
-        a.call(client -> client.put("later", "lost too"));
+        a.call(client -> client.put("damaged", marker));
+        a.call(client -> client.put("later", "cut from the log too"));
         a.stop();
         corruptJournal(a.data(), marker);
         String data = a.data().toString();
@@ -260,7 +260,9 @@ final class SecureRunbooksIT {
         assertThat(succeed("verify", data)).endsWith("sound\n");
         a.start();
         a.awaitData();
-        assertThat(a.call(client -> client.get("lost")).isPresent()).isFalse();
+        // The stop flushed the store, so it has the entries that the repair cut from the log.
+        assertThat(a.call(client -> client.get("damaged")).isPresent()).isTrue();
+        assertThat(a.call(client -> client.get("later")).isPresent()).isTrue();
     }
 
     /** Adds {@code server} and starts it with the initial cluster that the command prints. */
