@@ -424,7 +424,9 @@ public final class Snapshots {
             return new Chunk.Damaged(where);
         }
         snapshot.verifiedChunks.set(number);
-        return new Chunk.Contents(Bytes.copyOf(contents));
+        int start = contents.arrayOffset();
+        return new Chunk.Contents(
+                Bytes.owned(contents.array()).slice(start, start + contents.remaining()));
     }
 
     /** Returns the manifest of a complete snapshot that is not known to be corrupt, or null. */
