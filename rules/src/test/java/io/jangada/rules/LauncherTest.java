@@ -381,6 +381,17 @@ final class LauncherTest {
     }
 
     @Test
+    void offlineToolsUseSerialCollector() throws Exception {
+        sandbox.jdk("jvm/jdk", "25");
+        maven(building("server"));
+        for (Run tool : List.of(run("verify"), run("repair"), run("snapshot", "restore"))) {
+            assertThat(tool.out().lines())
+                    .contains("-XX:+UseSerialGC")
+                    .doesNotContain("-XX:+UseG1GC");
+        }
+    }
+
+    @Test
     void serverUsesAotCacheFromBuild() throws Exception {
         Path home = sandbox.jdk("jvm/jdk", "25");
         ScriptSandbox.script(
