@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.server.backup.BackupFormat;
@@ -14,6 +15,7 @@ import io.jangada.server.backup.BackupSpool.SpooledBackup;
 import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 import io.jangada.server.etcd.state.Version;
@@ -210,6 +212,10 @@ final class BackupSender {
                 // The backup was aborted while it was measured.
             } catch (StatusRuntimeException refused) {
                 abort(refused, String.valueOf(refused.getStatus().getDescription()));
+            } catch (EngineException unreadable) {
+                abort(
+                        StoreReaders.statusOf(unreadable).asRuntimeException(),
+                        ExceptionMessages.describe(unreadable));
             } catch (RuntimeException fault) {
                 // A bug or an unreadable spool must not leave the client waiting forever.
                 System.getLogger(BackupSender.class.getName())

@@ -4,7 +4,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.database.StoreImage;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 import io.jangada.server.log.ExceptionMessages;
@@ -63,6 +65,8 @@ final class StoreHasher {
             // The client has left.
         } catch (StatusRuntimeException refused) {
             out.onError(refused);
+        } catch (EngineException unreadable) {
+            out.onError(StoreReaders.statusOf(unreadable).asRuntimeException());
         } catch (RuntimeException fault) {
             out.onError(
                     Status.INTERNAL

@@ -532,13 +532,15 @@ class BackupSenderTest {
     }
 
     @Test
-    void failedEngineEndsBackupAndHashWithAnError() {
+    void failedEngineSendsBackupAndHashToAnotherMember() {
         moveToEngine();
         collectGarbage();
         database.close();
         StoreHasher hasher = new StoreHasher(callback -> callback.accept(takeSnapshot()));
-        assertThat(hash(hasher, Runnable::run).awaitStatus().getDescription()).contains("closed");
-        assertThat(send(backups(LONG), 1_000).awaitStatus().getDescription()).contains("closed");
+        assertThat(hash(hasher, Runnable::run).awaitStatus().getCode())
+                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(send(backups(LONG), 1_000).awaitStatus().getCode())
+                .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(openSnapshots).hasValue(0);
     }
 
