@@ -15,6 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +31,9 @@ public final class JvmRestart {
     private static final int F_SETFD = 2;
 
     private static final int FD_CLOEXEC = 1;
+
+    private static final int CLOSE_RANGE_UNSHARE = 2;
+    private static final int CLOSE_RANGE_CLOEXEC = 4;
 
     private static final int STANDARD_STREAMS = 3;
 
@@ -47,7 +53,7 @@ public final class JvmRestart {
         Charset charset = hasProcfs ? ISO_8859_1 : Charset.defaultCharset();
         List<String> words = hasProcfs ? split(Files.readString(procfs, charset)) : commandLine();
         List<String> command = replaceHeap(words, budgetBytes, heapBytes);
-        try (Arena arena = Arena.ofConfined()) {
+        try (Arena arena = Arena.ofShared()) {
             MemorySegment argv = arena.allocate(ADDRESS, command.size() + 1L);
             for (int i = 0; i < command.size(); i++) {
                 argv.setAtIndex(ADDRESS, i, arena.allocateFrom(command.get(i), charset));
@@ -89,19 +95,61 @@ public final class JvmRestart {
         throw new IOException("the JVM's command line does not have the launcher's heap options");
     }
 
-    /** Returns only if the system call fails. */
+    /**
+     * Returns only if the system call fails. It runs on a thread of its own, which gets a private
+     * table of descriptors.
+     */
     private static void exec(MemorySegment argv, Path descriptors) throws IOException {
         Linker linker = Linker.nativeLinker();
+        MethodHandle execv =
+                linker.downcallHandle(
+                        linker.defaultLookup().findOrThrow("execv"),
+                        FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+        CompletableFuture<Void> returned = new CompletableFuture<>();
+        Runnable replace =
+                () -> {
+                    try {
+                        // The new JVM would otherwise inherit the ports and the data directory.
+                        if (!markAllCloseOnExec(linker)) {
+                            markEachCloseOnExec(linker, descriptors);
+                        }
+                        int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
+                        returned.complete(null);
+                    } catch (Throwable thrown) {
+                        returned.completeExceptionally(thrown);
+                    }
+                };
+        Thread.ofPlatform().name("jangada-exec").start(replace);
+        try {
+            returned.join();
+        } catch (CompletionException failed) {
+            throw new IOException(failed.getCause());
+        }
+    }
+
+    /**
+     * Also keeps out what other threads open until the exec. Returns false before Linux 5.11 or
+     * glibc 2.34, and on other systems.
+     */
+    private static boolean markAllCloseOnExec(Linker linker) throws Throwable {
+        Optional<MemorySegment> function = linker.defaultLookup().find("close_range");
+        if (function.isEmpty() || !"Linux".equals(System.getProperty("os.name"))) {
+            return false;
+        }
+        MethodHandle closeRange =
+                linker.downcallHandle(
+                        function.get(),
+                        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+        int flags = CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC;
+        return (int) closeRange.invokeExact(STANDARD_STREAMS, Integer.MAX_VALUE, flags) == 0;
+    }
+
+    private static void markEachCloseOnExec(Linker linker, Path descriptors) throws Throwable {
         MethodHandle fcntl =
                 linker.downcallHandle(
                         linker.defaultLookup().findOrThrow("fcntl"),
                         FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
                         Linker.Option.firstVariadicArg(2));
-        MethodHandle execv =
-                linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("execv"),
-                        FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
-        // The new JVM would otherwise inherit the ports and the lock of the data directory.
         try (Stream<Path> open = Files.list(descriptors)) {
             for (Path file : open.toList()) {
                 int descriptor = Integer.parseInt(String.valueOf(file.getFileName()));
@@ -109,9 +157,6 @@ public final class JvmRestart {
                     int _ = (int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC);
                 }
             }
-            int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
-        } catch (Throwable failure) {
-            throw new IOException(failure);
         }
     }
 }
