@@ -37,10 +37,14 @@ import java.util.stream.Stream;
 
 /** How a member responds after it has permanently lost its quorum. */
 final class NoLeaderTest {
-    /** Together, these puts exceed the limit on pending bytes. */
-    private static final int PUTS = 80;
+    /** These stay below the 1/16 of the heap beyond which large requests wait for their turn. */
+    private static final int LARGE_PUTS = 56;
+
+    /** These never wait, and take the pending bytes beyond their limit of 64 MiB. */
+    private static final int SMALL_PUTS = 800;
 
     private static final int LARGE = 1 << 20;
+    private static final int SMALL = 15 << 10;
 
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
     private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
@@ -162,6 +166,7 @@ final class NoLeaderTest {
         KVGrpc.KVStub stub = KVGrpc.newStub(member.channel());
         CompletableFuture<Throwable> first = new CompletableFuture<>();
         PutRequest large = PUT.toBuilder().setValue(ByteString.copyFrom(new byte[LARGE])).build();
+        PutRequest small = PUT.toBuilder().setValue(ByteString.copyFrom(new byte[SMALL])).build();
         StreamObserver<PutResponse> out =
                 new StreamObserver<>() {
                     @Override
@@ -177,8 +182,8 @@ final class NoLeaderTest {
                     @Override
                     public void onCompleted() {}
                 };
-        for (int i = 0; i < PUTS; i++) {
-            stub.put(large, out);
+        for (int i = 0; i < LARGE_PUTS + SMALL_PUTS; i++) {
+            stub.put(i < LARGE_PUTS ? large : small, out);
         }
         Status refused = Status.fromThrowable(first.orTimeout(60, TimeUnit.SECONDS).join());
         assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
