@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
         description = {
             "Measures what a large store costs in memory, disk, restart and join time.",
             "Three members of Jangada, with the default memory budget, and then of etcd",
-            "store values of 1 KiB; then both again with more keys. Last, puts and gets on",
+            "store values of 1 KiB, once for each number of keys. Last, puts and gets on",
             "data that fits the cache are compared with Jangada's in-memory store."
         })
 final class StoreCommand implements Callable<Integer> {
@@ -79,9 +79,10 @@ final class StoreCommand implements Callable<Integer> {
         }
         if (keys > 0) {
             folder.requireFreeBytes((double) keys * scale * DISK_BYTES_PER_KEY, "lower --scale");
-            StoreCost small = compareWithEtcd(keys);
+            // The larger store goes first, so that a machine that cannot hold it fails early.
+            StoreCost large = compareWithEtcd((long) keys * scale);
             if (scale > 1) {
-                StoreCost large = compareWithEtcd((long) keys * scale);
+                StoreCost small = compareWithEtcd(keys);
                 System.out.println(StoreReport.growth(scale, large, small));
             }
         }
