@@ -8,8 +8,11 @@ import io.jangada.client.Client;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +31,7 @@ import java.util.stream.Stream;
  * other members continue, the member recovers on restart, and no acknowledged write is lost.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class FailingDiskIT {
     /**
      * The limit from the failed system call to the exit. It takes milliseconds on an idle machine.
@@ -97,7 +101,9 @@ final class FailingDiskIT {
         }
     }
 
+    /** Runs last, because its writes are not part of the clients' history. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void stopsWhenReadOfTheStoreFails() throws IOException {
         int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
         RandomValues.write(CLUSTER.client(), VALUES);
