@@ -13,6 +13,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.transport.Addresses;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class JoiningMemberTest {
     private static final ServerId FOUR = new ServerId(4);
 

@@ -47,6 +47,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.DataDirectory;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** A second member joins a cluster of one, as a learner first. */
+@Tag("long")
 final class JoiningTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -24,6 +24,7 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** How a member responds after it has permanently lost its quorum. */
+@Tag("long")
 final class NoLeaderTest {
     /** These stay below the 1/16 of the heap beyond which large requests wait for their turn. */
     private static final int LARGE_PUTS = 56;

@@ -30,6 +30,7 @@ import io.jangada.server.config.AuthTokenFlag;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /** {@code --auth-token=jwt}: signed tokens, which no member has to store. */
+@Tag("long")
 final class SignedTokensTest {
     @TempDir private Path folder;
     @TempDir private Path data;

@@ -27,6 +27,7 @@ import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RestoredDirectoryCheck;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** {@code snapshot status} and {@code snapshot restore} on the backup of a member in this JVM. */
+@Tag("long")
 final class SnapshotCommandTest {
     private static final int KEYS = 20;
 

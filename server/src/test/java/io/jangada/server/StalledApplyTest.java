@@ -26,6 +26,7 @@ import io.jangada.api.etcdserverpb.StatusResponse;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster of two in which a test stops the apply thread of a member. */
+@Tag("long")
 final class StalledApplyTest {
     private static final long TTL_SECONDS = 4;
 

@@ -14,6 +14,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Client TLS: which clients are accepted, as which user, and how certificates are reloaded. */
+@Tag("long")
 final class TlsTest {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 

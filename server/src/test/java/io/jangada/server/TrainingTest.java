@@ -6,6 +6,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Inspection;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  * The build hides the output of the training run and ignores its failure, so only this test notices
  * one.
  */
+@Tag("long")
 final class TrainingTest {
     @Test
     void runsWorkloadAndAddsALearnerFromASnapshot(@TempDir Path folder) throws Exception {

@@ -14,6 +14,7 @@ import io.jangada.server.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Random;
 
 /** A member on its own small file system, which fills up and later has space again. */
+@Tag("long")
 final class FullDiskIT {
     private static final int MIB = 1 << 20;
 

@@ -6,6 +6,7 @@ import io.jangada.server.FreePorts;
 import io.jangada.server.it.TestProcess.ExitResult;
 import io.jangada.tls.Authority;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import java.util.List;
  * Two members under TLS with host names that Go accepts and the JDK does not. The JVMs resolve them
  * from a hosts file of their own.
  */
+@Tag("long")
 final class HostNamesIT {
     @TempDir private Path folder;
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kills all members at once. Any two of them then have every acknowledged write (X1). */
+@Tag("long")
 final class KillAllIT {
     @RegisterExtension
     static final EndToEndCluster CLUSTER =

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.jangada.server.FreePorts;
 import io.jangada.server.it.TestProcess.ExitResult;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A server process writes nothing outside the outputs and the format that it was given. */
+@Tag("long")
 final class LogOutputIT {
     @TempDir private Path folder;
     private final List<Integer> ports = FreePorts.free(2);

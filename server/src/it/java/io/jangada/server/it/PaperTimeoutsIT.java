@@ -2,6 +2,7 @@ package io.jangada.server.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Failover with {@code --heartbeat-interval 30 --election-timeout 150}, the Raft paper's timeouts
  * of 150 to 300 ms.
  */
+@Tag("long")
 final class PaperTimeoutsIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withShortTimeouts();

@@ -19,6 +19,7 @@ import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Tests {@code make-mirror} between real etcd servers, and compares it with etcdctl's. */
+@Tag("long")
 final class ClusterMirrorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
