@@ -50,7 +50,7 @@ final class DemoIT {
     @AfterEach
     void killRemainingProcesses() {
         for (RunningDemo demo : demos) {
-            demo.program().close();
+            demo.program().closeWithChildren();
             demo.members().forEach(member -> member.process().destroyForcibly());
         }
     }

@@ -51,7 +51,7 @@ final class MonitoringIT {
 
     @AfterEach
     void stopPrograms() {
-        programs.forEach(TestProcess::close);
+        programs.forEach(TestProcess::closeWithChildren);
     }
 
     @Test

@@ -210,6 +210,16 @@ final class TestProcess implements AutoCloseable {
         assertThat(log()).contains(text);
     }
 
+    /** Also kills the children, which could otherwise still write while their files are deleted. */
+    void closeWithChildren() {
+        List<ProcessHandle> children = process.children().toList();
+        close();
+        children.forEach(ProcessHandle::destroyForcibly);
+        Await.until(
+                "the children of process " + pid() + " end",
+                () -> children.stream().noneMatch(ProcessHandle::isAlive));
+    }
+
     @Override
     public void close() {
         kill();
