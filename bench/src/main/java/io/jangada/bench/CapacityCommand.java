@@ -23,7 +23,7 @@ final class CapacityCommand implements Callable<Integer> {
     /** The store and its backup, with the overhead of both. */
     private static final double DISK_FACTOR = 2.5;
 
-    /** Leaves room for the keys within the largest quota that the members get. */
+    /** Half of the member's quota of 64 GiB, which also counts the keys and their overhead. */
     private static final int MEBIBYTES_MAX = 32 << 10;
 
     @Option(

@@ -43,7 +43,7 @@ public final class RequestMemoryLimit {
     private static final int ORDINARY_HEAP_DIVISOR = 8;
     private static final int LARGE_HEAP_DIVISOR = 16;
 
-    /** A waiting request takes only this part of the ordinary pool, as JSON cannot wait. */
+    /** gRPC requests fill only half of the ordinary pool, because JSON requests cannot wait. */
     private static final int TURN_DIVISOR = 2;
 
     private final Pool ordinary;

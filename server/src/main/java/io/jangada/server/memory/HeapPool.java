@@ -28,7 +28,7 @@ public final class HeapPool {
 
         private final int guaranteedParts;
 
-        /** What it leaves of the common part, so that a burst does not keep new watchers out. */
+        /** The common heap that this use may not take, so that a burst leaves room for watchers. */
         private final int sparedParts;
 
         Use(int guaranteedParts, int sparedParts) {
