@@ -55,6 +55,20 @@ class DurableTransferTest extends DurableClusterTestBase {
         awaitSum(follower, 50);
     }
 
+    @Test
+    void restartedLeaderSendsASnapshotToTheFollowerThatItNeedsForAQuorum() {
+        VirtualMember leader = world.leader();
+        VirtualMember behind = leaveBehind();
+        world.all().stream()
+                .filter(one -> one != leader && one != behind)
+                .forEach(one -> world.partitioned.add(one.id));
+        assertThat(leader.storage.written.sum()).isGreaterThan(leader.storage.flushed.sum());
+
+        world.restart(leader);
+        awaitSum(behind, 50);
+        add(1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void sendsOneSnapshotAndLeavesNoFullFile(boolean seekable) {

@@ -94,6 +94,7 @@ public sealed interface Input {
 
     /**
      * The snapshot requested by {@link Output.FetchSnapshot} is completely downloaded and durable.
+     * A leader keeps its log, and only learns that the snapshot's last entry is committed.
      */
     record SnapshotReceived(Snapshot snapshot) implements Input {}
 

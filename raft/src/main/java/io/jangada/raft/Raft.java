@@ -284,6 +284,8 @@ public final class Raft {
     private void onSnapshotReceived(Snapshot snapshot) {
         if (state.role instanceof Follower follower) {
             followerRules.onSnapshotReceived(follower, snapshot);
+        } else if (state.role instanceof Leader leader) {
+            replication.onSnapshotReceived(leader, snapshot);
         }
     }
 

@@ -287,6 +287,20 @@ final class ReplicationRules {
     }
 
     /**
+     * A snapshot proves that its last entry is committed, whatever its term. The followers learn of
+     * it with their next message, and reads still wait for an entry of this term.
+     */
+    void onSnapshotReceived(Leader leader, Snapshot snapshot) {
+        long last = snapshot.lastIncludedIndex();
+        if (last > state.commitIndex
+                && last <= state.log.lastIndex()
+                && state.log.term(last) == snapshot.lastIncludedTerm()) {
+            leader.uncommittedBytes -= state.log.payloadBytes(state.commitIndex + 1, last);
+            state.commit(last);
+        }
+    }
+
+    /**
      * Sends the new commit index to the followers that have been sent every entry. They would
      * otherwise wait for the next heartbeat.
      */

@@ -67,6 +67,19 @@ class SnapshotPaperTest {
         }
 
         @Test
+        void proveToALeaderThatEntriesOfEarlierTermsAreCommitted() {
+            TestServer leader = TestServer.of(3, 2, 1, 1, 2, 2).lead().clearOutputs();
+            leader.step(new Input.SnapshotReceived(snapshot(3, 1)));
+            leader.step(new Input.SnapshotReceived(snapshot(9, 2)));
+            assertThat(leader.outputs()).as("snapshots of another log").isEmpty();
+
+            leader.step(new Input.SnapshotReceived(snapshot(3, 2)));
+            leader.step(new Input.SnapshotReceived(snapshot(2, 1)));
+            assertThat(leader.outputs()).containsExactly(new Output.Commit(3));
+            assertThat(leader.status().firstLogIndex()).isEqualTo(1);
+        }
+
+        @Test
         void mustNotCoverUncommittedEntries() {
             TestServer leader = TestServer.of(3).leadAndCommit();
             leader.propose(1);

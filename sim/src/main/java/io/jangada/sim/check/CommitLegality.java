@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * I8: a leader advances its commit index only to an entry of its own term that is durable on a
- * majority (Raft paper §5.4.2).
+ * majority (Raft paper §5.4.2), or to one that a snapshot proves committed.
  */
 final class CommitLegality extends Invariant {
     CommitLegality() {
@@ -26,6 +26,12 @@ final class CommitLegality extends Invariant {
     @Nullable String onOutput(ClusterView sight, ShadowMember server, Input input, Output output) {
         if (!(output instanceof Output.Commit(long commit)) || !commitsAsLeader(server, input)) {
             return null;
+        }
+        if (input instanceof Input.SnapshotReceived) {
+            return sight.history().committed.matchesUpTo(server.log, commit)
+                    ? null
+                    : "%s took entry %d for committed, which no leader has committed"
+                            .formatted(server, commit);
         }
         long term = server.previousStatus == null ? 0 : server.previousStatus.currentTerm();
         if (server.log.term(commit) != term) {

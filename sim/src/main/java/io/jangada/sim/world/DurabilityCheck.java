@@ -7,6 +7,7 @@ import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.Standing;
 
 import java.util.List;
 import java.util.Map;
@@ -175,7 +176,8 @@ final class DurabilityCheck {
 
     /** Called after each step of the member's core. */
     void onStep(Raft raft, Input input, List<Output> outputs) {
-        if (input instanceof Input.SnapshotReceived(var snapshot)) {
+        if (input instanceof Input.SnapshotReceived(var snapshot)
+                && raft.status().role() != Standing.LEADER) {
             downloaded = true;
             fullSnapshotIndex = Math.max(fullSnapshotIndex, snapshot.lastIncludedIndex());
         }

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.driver;
 
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
@@ -22,6 +23,7 @@ import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -186,6 +188,9 @@ final class SnapshotCoordinator<R> {
         registerDownloaded(status, step);
         if (transfers != null && isDurable()) {
             transfers.tick(now, raft);
+            if (transfers.isCapturing() && status.role() == Standing.LEADER) {
+                commitStoredEntries(raft, step);
+            }
             writeIfDurable(raft);
             requestCheckpointIfNeeded(now, raft, step);
         }
@@ -200,6 +205,20 @@ final class SnapshotCoordinator<R> {
         if (retention.checkSnapshotDue(now)) {
             retention.onSnapshotStarted(applied, now);
             applier.requestSnapshot();
+        }
+    }
+
+    /**
+     * Ends a leader's replay without a quorum, which may itself wait for the export. The machine
+     * has stored only committed entries. A follower must not conclude this, as its term may be
+     * older than the one that committed them.
+     */
+    private void commitStoredEntries(Raft raft, Consumer<Input> step) {
+        Position stored = Objects.requireNonNull(applier.durable()).stored();
+        long index = stored.index();
+        if (index > raft.status().commitIndex() && index <= raft.status().lastLogIndex()) {
+            Snapshot proof = new Snapshot(index, stored.term(), raft.members(index));
+            step.accept(new Input.SnapshotReceived(proof));
         }
     }
 

@@ -98,6 +98,11 @@ final class SnapshotTransfers {
         return ready ? export : null;
     }
 
+    /** Whether a follower waits for an export that the apply thread has not captured yet. */
+    boolean isCapturing() {
+        return capturing;
+    }
+
     private static @Nullable PeerStatus find(ServerId follower, Raft raft) {
         return raft.peers().stream()
                 .filter(peer -> peer.peer().equals(follower))
