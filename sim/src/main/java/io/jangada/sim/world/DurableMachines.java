@@ -1,6 +1,7 @@
 package io.jangada.sim.world;
 
 import io.jangada.node.Member;
+import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
 
@@ -99,10 +100,26 @@ final class DurableMachines<R> {
             if (minority > 0) {
                 hosts.get(host.number % minority).loseState();
             }
-        } else if (world.oracle().members(host.id).voters().size() >= VOTERS_TO_SURVIVE_LOSS
+        } else if (world.hosts().stream().allMatch(this::toleratesLoss)
                 && world.hosts().stream().noneMatch(this::isDamaged)) {
             of(host).loseState();
         }
+    }
+
+    /** Any member's configuration may be the one that the next election uses. */
+    private boolean toleratesLoss(SimHost<R> host) {
+        Members members = world.oracle().members(host.id);
+        return members.voters().isEmpty() || toleratesLoss(members);
+    }
+
+    private static boolean toleratesLoss(Members members) {
+        return members.voters().size() >= VOTERS_TO_SURVIVE_LOSS
+                && (!members.isJoint() || members.outgoing().size() >= VOTERS_TO_SURVIVE_LOSS);
+    }
+
+    /** A member that has lost its state does not vote, so the others must remain a majority. */
+    boolean allowsChange(Members next) {
+        return toleratesLoss(next) || hosts.stream().noneMatch(each -> each.check().isRebuilding());
     }
 
     private boolean isDamaged(SimHost<R> host) {

@@ -341,6 +341,11 @@ public final class World<R> {
         return workload;
     }
 
+    /** Whether the cluster could still elect a leader with the configuration {@code next}. */
+    boolean allowsChange(Members next) {
+        return durableMachines == null || durableMachines.allowsChange(next);
+    }
+
     /** Returns what the host's state machine keeps on disk, or null if it is not durable. */
     @Nullable DurableHost<R> durableHost(SimHost<R> host) {
         return durableMachines == null ? null : durableMachines.of(host);
