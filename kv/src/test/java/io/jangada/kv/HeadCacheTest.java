@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /** The bound of the cache, and readers that fill it while the writer changes a key. */
 final class HeadCacheTest {
 
@@ -30,6 +33,41 @@ final class HeadCacheTest {
             assertThat(cache.bytes()).isLessThanOrEqualTo(CAPACITY);
         }
         assertThat(cache.bytes()).isGreaterThan(CAPACITY / 2);
+    }
+
+    @Test
+    void keepsEveryKeyWhileAllFit() {
+        List<Key> keys = IntStream.range(0, 200).mapToObj(i -> Key.of("k" + i)).toList();
+        keys.forEach(key -> cache.update(key, head(key, 1, 100)));
+
+        assertThat(keys).allMatch(key -> cached(key) != null);
+    }
+
+    @Test
+    void dropsTheOldestOfTooManyKeysInOneSlot() {
+        List<Key> keys =
+                IntStream.range(0, 100_000)
+                        .mapToObj(i -> Key.of("k" + i))
+                        .filter(key -> cache.slotOf(key) == 0)
+                        .limit(HeadCache.KEYS_PER_SLOT_MAX + 1)
+                        .toList();
+        long emptyBytes = cache.bytes();
+        keys.forEach(key -> cache.update(key, head(key, 1, 1)));
+        assertThat(keys).filteredOn(key -> cached(key) == null).containsExactly(keys.getFirst());
+
+        keys.forEach(key -> cache.update(key, null));
+        assertThat(keys).allMatch(key -> cached(key) == null);
+        assertThat(cache.bytes()).isEqualTo(emptyBytes);
+    }
+
+    @Test
+    void keepsAKeyThatIsReadWhileOthersPassThrough() {
+        cache.update(KEY, head(KEY, 1, 1));
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(cached(KEY)).isNotNull();
+            Key other = Key.of("k" + i);
+            cache.update(other, head(other, 1, 1_000));
+        }
     }
 
     @Test
