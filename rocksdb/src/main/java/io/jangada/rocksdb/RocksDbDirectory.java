@@ -196,6 +196,10 @@ public final class RocksDbDirectory implements EngineDirectory {
         }
     }
 
+    long memoryBytes() {
+        return memoryBytes;
+    }
+
     void requireWritable() {
         if (readOnly) {
             throw new IllegalStateException(root + " was opened for reading only");

@@ -21,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** One RocksDB as a {@link StorageEngine}, with a column family for each table and no log. */
@@ -173,7 +174,23 @@ final class RocksDbEngine implements StorageEngine {
                 () -> {
                     flushNow();
                     database.families.forEach(this::compact);
+                    refillCache();
                 });
+    }
+
+    /**
+     * A full compaction replaces every file, so no cached block is of use afterwards. Reads the
+     * records back if they fit, which spares each block's first reader the wait for a thread.
+     */
+    private void refillCache() {
+        AtomicLong room = new AtomicLong(owner.memoryBytes() / 2);
+        if (diskBytes() > room.get()) {
+            return;
+        }
+        // The files are compressed, so the records may still be too large.
+        Visitor counter = (key, value) -> room.addAndGet(-key.length - value.length) > 0;
+        reader.scan(Table.KEYS, new byte[0], null, counter);
+        reader.scan(Table.VALUES, new byte[0], null, counter);
     }
 
     private void compact(ColumnFamilyHandle family) {

@@ -142,6 +142,19 @@ class RocksDbDirectoryTest {
     }
 
     @Test
+    void keepsASmallStoreCachedWhenItReclaimsSpace() {
+        WriteBatch batch = new WriteBatch();
+        batch.put(Table.KEYS, bytes("key"), bytes("head"));
+        batch.put(Table.VALUES, bytes("id"), bytes("value"));
+        engine.write(batch);
+
+        engine.reclaimSpace().join();
+
+        assertThat(engine.cached().get(Table.KEYS, bytes("key"))).isEqualTo(bytes("head"));
+        assertThat(engine.cached().get(Table.VALUES, bytes("id"))).isEqualTo(bytes("value"));
+    }
+
+    @Test
     void keepsBatchesWholeAcrossTablesWhenItFlushesByItself() {
         byte[] value = new byte[20_000];
         for (int i = 0; i < 300; i++) {
