@@ -74,18 +74,24 @@ final class ClosedLoopLoad {
     }
 
     private final ProcessCluster cluster;
-    private final ByteString[] keys = new ByteString[KEYS];
+    private final ByteString[] keys;
     private final ByteString[] values = new ByteString[VALUES];
 
     /** The highest revision acknowledged for each key, which the key must have in the end. */
-    private final AtomicLongArray acknowledged = new AtomicLongArray(KEYS);
+    private final AtomicLongArray acknowledged;
 
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     ClosedLoopLoad(ProcessCluster cluster) {
+        this(cluster, KEYS);
+    }
+
+    ClosedLoopLoad(ProcessCluster cluster, int keyCount) {
         this.cluster = cluster;
+        this.keys = new ByteString[keyCount];
+        this.acknowledged = new AtomicLongArray(keyCount);
         Random random = new Random(7);
-        for (int i = 0; i < KEYS; i++) {
+        for (int i = 0; i < keyCount; i++) {
             keys[i] = ByteString.copyFromUtf8("key-%020d".formatted(i));
         }
         for (int i = 0; i < VALUES; i++) {
@@ -205,7 +211,7 @@ final class ClosedLoopLoad {
                 return;
             }
             sentNanos = now;
-            key = ThreadLocalRandom.current().nextInt(KEYS);
+            key = ThreadLocalRandom.current().nextInt(keys.length);
             send();
         }
 
@@ -343,8 +349,8 @@ final class ClosedLoopLoad {
     long verify() {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
         long found = 0;
-        for (int first = 0; first < KEYS; first += PAGE) {
-            int end = Math.min(KEYS, first + PAGE);
+        for (int first = 0; first < keys.length; first += PAGE) {
+            int end = Math.min(keys.length, first + PAGE);
             RangeResponse page =
                     kv.range(
                             RangeRequest.newBuilder()

@@ -77,13 +77,19 @@ final class ClusterBench {
 
     private final double seconds;
     private final double warmUpSeconds;
+    private final int keyCount;
 
     ClusterBench(double seconds, double warmUpSeconds) {
+        this(seconds, warmUpSeconds, ClosedLoopLoad.KEYS);
+    }
+
+    ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
         if (!(seconds > 0)) {
             throw new IllegalArgumentException("--seconds must be positive, was " + seconds);
         }
         this.seconds = seconds;
         this.warmUpSeconds = warmUpSeconds;
+        this.keyCount = keyCount;
     }
 
     List<WorkloadResult> run(
@@ -93,8 +99,8 @@ final class ClusterBench {
         try (ProcessCluster ours =
                         ProcessCluster.start(ProcessCluster.ServerProduct.JANGADA, directory);
                 ProcessCluster theirs = ProcessCluster.start(peer, directory)) {
-            ClosedLoopLoad a = new ClosedLoopLoad(ours);
-            ClosedLoopLoad b = new ClosedLoopLoad(theirs);
+            ClosedLoopLoad a = new ClosedLoopLoad(ours, keyCount);
+            ClosedLoopLoad b = new ClosedLoopLoad(theirs, keyCount);
             boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);
             if (keys) {
                 warmUp(a, ProcessCluster.ServerProduct.JANGADA);

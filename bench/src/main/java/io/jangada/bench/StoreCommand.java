@@ -68,6 +68,15 @@ final class StoreCommand implements Callable<Integer> {
             description = "Seconds of load before those (default: ${DEFAULT-VALUE}).")
     double warmUp;
 
+    @Option(
+            names = "--hot-keys",
+            paramLabel = "N",
+            defaultValue = "25000",
+            description =
+                    "Number of keys for those; the store's cache holds about 44,000 (default:"
+                            + " ${DEFAULT-VALUE}).")
+    int hotKeys;
+
     @Mixin RunDirectory folder = new RunDirectory();
 
     @Override
@@ -76,6 +85,11 @@ final class StoreCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--keys must be at least 0, and --scale and --times at least 1; were %d, %d and %d"
                             .formatted(keys, scale, times));
+        }
+        if (hotKeys < 1 || hotKeys > ClosedLoopLoad.KEYS) {
+            throw new IllegalArgumentException(
+                    "--hot-keys must be from 1 to %d, was %d"
+                            .formatted(ClosedLoopLoad.KEYS, hotKeys));
         }
         if (keys > 0) {
             folder.requireFreeBytes((double) keys * scale * DISK_BYTES_PER_KEY, "lower --scale");
@@ -114,7 +128,8 @@ final class StoreCommand implements Callable<Integer> {
                         new ClusterBench.BenchWorkload(OperationKind.GET, 100, false));
         Path run = folder.create();
         var results =
-                new ClusterBench(seconds, warmUp).run(run, rows, ServerProduct.JANGADA_IN_MEMORY);
+                new ClusterBench(seconds, warmUp, hotKeys)
+                        .run(run, rows, ServerProduct.JANGADA_IN_MEMORY);
         RunDirectory.delete(run);
         System.out.print(StoreReport.againstMemory(results));
     }
