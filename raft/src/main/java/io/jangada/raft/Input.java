@@ -94,7 +94,9 @@ public sealed interface Input {
 
     /**
      * The snapshot requested by {@link Output.FetchSnapshot} is completely downloaded and durable.
-     * A leader keeps its log, and only learns that the snapshot's last entry is committed.
+     *
+     * <p>A leader keeps its log, and only learns that the snapshot's last entry is committed. It
+     * may thus also be given the position that a durable state machine had stored at the start.
      */
     record SnapshotReceived(Snapshot snapshot) implements Input {}
 

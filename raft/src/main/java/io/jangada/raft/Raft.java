@@ -278,8 +278,8 @@ public final class Raft {
     }
 
     /**
-     * A server that has since become candidate or leader ignores the snapshot. If it still needs
-     * one, it will get another offer.
+     * A server that has since become a candidate ignores the snapshot. If it still needs one, it
+     * will get another offer.
      */
     private void onSnapshotReceived(Snapshot snapshot) {
         if (state.role instanceof Follower follower) {

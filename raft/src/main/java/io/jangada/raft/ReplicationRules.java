@@ -287,13 +287,15 @@ final class ReplicationRules {
     }
 
     /**
-     * A snapshot proves that its last entry is committed, whatever its term. The followers learn of
-     * it with their next message, and reads still wait for an entry of this term.
+     * A snapshot proves that an entry of an earlier term is committed. The followers learn of it
+     * with their next message. Reads still wait for an entry of this term, which only a quorum can
+     * commit.
      */
     void onSnapshotReceived(Leader leader, Snapshot snapshot) {
         long last = snapshot.lastIncludedIndex();
         if (last > state.commitIndex
                 && last <= state.log.lastIndex()
+                && snapshot.lastIncludedTerm() < state.currentTerm()
                 && state.log.term(last) == snapshot.lastIncludedTerm()) {
             leader.uncommittedBytes -= state.log.payloadBytes(state.commitIndex + 1, last);
             state.commit(last);

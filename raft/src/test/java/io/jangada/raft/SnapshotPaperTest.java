@@ -72,6 +72,8 @@ class SnapshotPaperTest {
             leader.step(new Input.SnapshotReceived(snapshot(3, 1)));
             leader.step(new Input.SnapshotReceived(snapshot(9, 2)));
             assertThat(leader.outputs()).as("snapshots of another log").isEmpty();
+            leader.step(new Input.SnapshotReceived(snapshot(5, leader.term())));
+            assertThat(leader.outputs()).as("the leader's own no-op").isEmpty();
 
             leader.step(new Input.SnapshotReceived(snapshot(3, 2)));
             leader.step(new Input.SnapshotReceived(snapshot(2, 1)));
