@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.raft.Message;
+import io.jangada.raft.Standing;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,6 +212,33 @@ class DurableTransferTest extends DurableClusterTestBase {
         VirtualMember again = reconnect(world.restart(compacting));
         awaitSum(again, 200);
         assertThat(again.machine.restoredVersion).isPositive();
+    }
+
+    @Test
+    void restartedLeaderWithAWholeLogRebuildsTheFollowerThatItNeedsForAQuorum() {
+        world = VirtualCluster.durable(1, 3, SnapshotPolicy.DEFAULT);
+        add(30);
+        world.snapshots = OFTEN;
+        VirtualMember follower = world.restart(world.follower());
+        world.snapshots = SnapshotPolicy.DEFAULT;
+        world.all().forEach(one -> awaitSum(one, 30));
+        world.until(() -> follower.member.status().firstLogIndex() > 1);
+        follower.storage.wipe();
+        world.lost = message -> message instanceof Message.AppendEntries;
+        List<VirtualMember> restarted =
+                List.copyOf(world.all()).stream().map(world::restart).toList();
+        world.until(() -> restarted.stream().anyMatch(DurableTransferTest::isLeader));
+        restarted.stream()
+                .filter(one -> !isLeader(one) && !one.id.equals(follower.id))
+                .forEach(one -> world.partitioned.add(one.id));
+        world.lost = _ -> false;
+
+        awaitSum(world.get((int) follower.id.value()), 30);
+        add(1);
+    }
+
+    private static boolean isLeader(VirtualMember one) {
+        return one.member.status().role() == Standing.LEADER;
     }
 
     @Test

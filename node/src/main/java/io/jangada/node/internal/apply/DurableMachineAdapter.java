@@ -25,7 +25,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
     private final NodeState state;
 
     /** The position of the machine's state at the start. */
-    private Position stored;
+    private volatile Position stored;
 
     /** The last entry that the applier has finished, in the replay or after it. */
     private long index;
@@ -46,7 +46,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
         this.durable = stored.index() > 0;
     }
 
-    /** The position that {@link DurableStateMachine#open} returned. */
+    /** The position that {@link DurableStateMachine#open} returned. Any thread. */
     public Position stored() {
         return stored;
     }

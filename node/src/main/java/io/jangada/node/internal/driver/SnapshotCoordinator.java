@@ -188,7 +188,8 @@ final class SnapshotCoordinator<R> {
         registerDownloaded(status, step);
         if (transfers != null && isDurable()) {
             transfers.tick(now, raft);
-            if (transfers.isCapturing() && status.role() == Standing.LEADER) {
+            boolean followerWaits = transfers.isCapturing() || lostFollower != null;
+            if (followerWaits && status.role() == Standing.LEADER) {
                 commitStoredEntries(raft, step);
             }
             writeIfDurable(raft);
@@ -209,9 +210,9 @@ final class SnapshotCoordinator<R> {
     }
 
     /**
-     * Ends a leader's replay without a quorum, which may itself wait for the export. The machine
-     * has stored only committed entries. A follower must not conclude this, as its term may be
-     * older than the one that committed them.
+     * Ends a leader's replay without a quorum, because the follower that would complete one may be
+     * waiting for the export. The machine stores only committed entries. A follower must not rely
+     * on that, as its term may be older than the one that committed them.
      */
     private void commitStoredEntries(Raft raft, Consumer<Input> step) {
         Position stored = Objects.requireNonNull(applier.durable()).stored();
