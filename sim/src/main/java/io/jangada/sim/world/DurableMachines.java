@@ -22,6 +22,9 @@ final class DurableMachines<R> {
     private final Choice choice;
     private final List<DurableHost<R>> hosts = new ArrayList<>();
 
+    /** A change to too few voters may reach a log at any time after its request. */
+    private boolean shrinkRequested;
+
     DurableMachines(
             World<R> world, long seed, Function<MachineStorage.Host, MachineStorage<R>> storage) {
         this.world = world;
@@ -100,7 +103,8 @@ final class DurableMachines<R> {
             if (minority > 0) {
                 hosts.get(host.number % minority).loseState();
             }
-        } else if (world.hosts().stream().allMatch(this::toleratesLoss)
+        } else if (!shrinkRequested
+                && world.hosts().stream().allMatch(this::toleratesLoss)
                 && world.hosts().stream().noneMatch(this::isDamaged)) {
             of(host).loseState();
         }
@@ -118,8 +122,13 @@ final class DurableMachines<R> {
     }
 
     /** A member that has lost its state does not vote, so the others must remain a majority. */
-    boolean allowsChange(Members next) {
-        return toleratesLoss(next) || hosts.stream().noneMatch(each -> each.check().isRebuilding());
+    boolean admitChange(Members next) {
+        if (toleratesLoss(next)) {
+            return true;
+        }
+        boolean admitted = hosts.stream().noneMatch(each -> each.check().isRebuilding());
+        shrinkRequested |= admitted;
+        return admitted;
     }
 
     private boolean isDamaged(SimHost<R> host) {

@@ -226,7 +226,7 @@ final class FaultInjector<R> {
         }
         Members now = target.members();
         Members next = MembershipChangePlanner.change(now, change, world.hosts().size());
-        if (next == null || !world.allowsChange(next)) {
+        if (next == null || !world.admitChange(next)) {
             return false;
         }
         world.coverage().count("change " + change.what());

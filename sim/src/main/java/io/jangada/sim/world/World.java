@@ -341,9 +341,9 @@ public final class World<R> {
         return workload;
     }
 
-    /** Whether the cluster could still elect a leader with the configuration {@code next}. */
-    boolean allowsChange(Members next) {
-        return durableMachines == null || durableMachines.allowsChange(next);
+    /** Returns false if the cluster could elect no leader after a change to {@code next}. */
+    boolean admitChange(Members next) {
+        return durableMachines == null || durableMachines.admitChange(next);
     }
 
     /** Returns what the host's state machine keeps on disk, or null if it is not durable. */
