@@ -18,7 +18,7 @@ import java.lang.invoke.VarHandle;
 final class HeadCache {
 
     /** The heap of an entry beyond the bytes of its key and value. */
-    private static final int ENTRY_OVERHEAD = 160;
+    private static final int ENTRY_OVERHEAD = 184;
 
     /** The heap of a slot: its reference and its entry, even an empty one. */
     private static final int SLOT_BYTES = 32;
