@@ -73,8 +73,8 @@ final class StoreCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "25000",
             description =
-                    "Number of keys for those; the store's cache holds about 44,000 (default:"
-                            + " ${DEFAULT-VALUE}).")
+                    "Number of keys in the comparison with the in-memory store. The default fits"
+                            + " the store's cache (default: ${DEFAULT-VALUE}).")
     int hotKeys;
 
     @Mixin RunDirectory folder = new RunDirectory();
