@@ -273,7 +273,6 @@ public final class MemberServer implements AutoCloseable {
                     MemberHeap.growIfStoreIsLarge(database.store());
                     watchDispatcher.onBatchApplied();
                 },
-                watchDispatcher::lingerNanos,
                 events);
     }
 

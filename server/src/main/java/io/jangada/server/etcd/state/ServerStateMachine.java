@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /**
  * The server's replicated state machine: the database, the members' published attributes and the
@@ -33,7 +32,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final AuthTokens tokens;
     private final ServerCounters counters;
     private final Runnable onBatchApplied;
-    private final LongSupplier lingerNanos;
     private final ApplyListener listener;
     private volatile Runnable beforeRestoreIntoMemory = () -> {};
 
@@ -53,23 +51,14 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      * @param database a database that is already open
      * @param onBatchApplied runs after each batch of commands is visible in the store, and after
      *     the store has moved to disk
-     * @param lingerNanos supplies the desired delay between two batches, in nanoseconds
      */
     public ServerStateMachine(
             DurableDatabase database,
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
-            Runnable onBatchApplied,
-            LongSupplier lingerNanos) {
-        this(
-                database,
-                attributes,
-                tokens,
-                counters,
-                onBatchApplied,
-                lingerNanos,
-                new ApplyListener() {});
+            Runnable onBatchApplied) {
+        this(database, attributes, tokens, counters, onBatchApplied, new ApplyListener() {});
     }
 
     /** Creates a state machine that reports what it applies to {@code listener}. */
@@ -79,7 +68,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             AuthTokens tokens,
             ServerCounters counters,
             Runnable onBatchApplied,
-            LongSupplier lingerNanos,
             ApplyListener listener) {
         this.listener = listener;
         this.database = database;
@@ -87,7 +75,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.tokens = tokens;
         this.counters = counters;
         this.onBatchApplied = onBatchApplied;
-        this.lingerNanos = lingerNanos;
         attributes.restore(database.records().getOrDefault(ATTRIBUTES_RECORD, Bytes.EMPTY));
         tokens.keepIn(database);
     }
@@ -230,11 +217,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             onBatchApplied.run(); // Watchers must let go of the old store without a further write.
         }
         return more;
-    }
-
-    @Override
-    public long linger() {
-        return lingerNanos.getAsLong();
     }
 
     @Override

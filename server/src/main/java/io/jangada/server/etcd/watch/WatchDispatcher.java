@@ -46,7 +46,6 @@ public final class WatchDispatcher implements AutoCloseable {
 
     private final Supplier<Store> stores;
     private final Watches watches;
-    private final WatchFanOutDelay fanOutDelay = new WatchFanOutDelay();
     private final WatchMemory memory;
     private final long stallCheckNanos;
     private volatile boolean closed;
@@ -144,11 +143,6 @@ public final class WatchDispatcher implements AutoCloseable {
         }
     }
 
-    /** Returns how long to delay proposals because of high watch fan-out, in nanoseconds. */
-    public long lingerNanos() {
-        return fanOutDelay.lingerNanos(System.nanoTime());
-    }
-
     /**
      * Returns whether the store was compacted or replaced since the previous check. The watch
      * thread may then hold the last reference to old data.
@@ -214,7 +208,7 @@ public final class WatchDispatcher implements AutoCloseable {
     }
 
     private void pauseForFanOut() {
-        LockSupport.parkNanos(fanOutDelay.recordDispatch(dispatchedResponses, System.nanoTime()));
+        LockSupport.parkNanos(WatchFanOutDelay.pauseNanos(dispatchedResponses));
         dispatchedResponses = 0;
     }
 
