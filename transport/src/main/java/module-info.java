@@ -3,7 +3,7 @@
 module io.jangada.transport {
     requires transitive io.jangada.node;
     requires transitive com.google.protobuf;
-    requires io.grpc;
+    requires transitive io.grpc;
     requires io.grpc.netty.shaded;
     requires io.grpc.stub;
     requires static org.jspecify;

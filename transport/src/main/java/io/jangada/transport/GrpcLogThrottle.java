@@ -2,6 +2,8 @@ package io.jangada.transport;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.LogRecord;
@@ -13,16 +15,16 @@ import java.util.logging.Logger;
  * them to one line per second. It uses java.util.logging because gRPC logs only there.
  */
 final class GrpcLogThrottle {
-    private static final String LIBRARY = "io.grpc.netty.shaded.io.grpc.netty.";
+    private static final List<String> LOGGER_NAMES =
+            List.of(
+                    "NettyServerTransport",
+                    "NettyServerTransport.connections",
+                    "NettyServerHandler",
+                    "NettyServerStream");
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     // Strong references: java.util.logging discards an unreferenced logger along with its filter.
-    private static final List<Logger> LOGGERS =
-            List.of(
-                    Logger.getLogger(LIBRARY + "NettyServerTransport"),
-                    Logger.getLogger(LIBRARY + "NettyServerTransport.connections"),
-                    Logger.getLogger(LIBRARY + "NettyServerHandler"),
-                    Logger.getLogger(LIBRARY + "NettyServerStream"));
+    private static final Set<Logger> LOGGERS = ConcurrentHashMap.newKeySet();
 
     // Any thread may log; a compare-and-set picks the one that does in each second.
     private static final AtomicLong LAST_LOGGED_NANOS =
@@ -30,13 +32,18 @@ final class GrpcLogThrottle {
 
     private GrpcLogThrottle() {}
 
-    static void install() {
-        LOGGERS.forEach(logger -> logger.setFilter(line -> !isPeerThread() || tryPass(line)));
+    /** Filters the loggers in the package of gRPC's Netty transport, which may be shaded. */
+    static void install(String packageName) {
+        for (String name : LOGGER_NAMES) {
+            Logger logger = Logger.getLogger(packageName + "." + name);
+            LOGGERS.add(logger);
+            logger.setFilter(line -> !isPeerThread() || tryPass(line));
+        }
     }
 
     /** The application's own gRPC servers share the loggers, and their lines pass unchanged. */
     private static boolean isPeerThread() {
-        return Thread.currentThread().getName().startsWith(GrpcSockets.THREAD_NAME);
+        return Thread.currentThread().getName().startsWith(PeerSockets.THREAD_NAME);
     }
 
     static boolean tryPass(LogRecord line) {

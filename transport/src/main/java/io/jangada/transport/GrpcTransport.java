@@ -1,8 +1,6 @@
 package io.jangada.transport;
 
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.boot.BootGuard;
@@ -21,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The {@link Transport} that connects members over gRPC, with three connections to each peer and
@@ -44,7 +44,7 @@ public final class GrpcTransport implements Transport {
     /** Guards changes to the set of connections. */
     private final Object connectionsLock = new Object();
 
-    private final EventLoopGroup loops = GrpcSockets.newEventLoops();
+    private final PeerSockets sockets;
     // Written once by start, read by every sender.
     private volatile Map<ConnectionType, ConnectionGroup> groups = Map.of();
     private @Nullable PeerService service;
@@ -69,6 +69,22 @@ public final class GrpcTransport implements Transport {
      */
     public GrpcTransport(
             TransportSettings settings, Incarnations incarnations, @Nullable BootGuard bootGuard) {
+        this(settings, incarnations, bootGuard, ShadedPeerSockets::new);
+    }
+
+    /**
+     * Creates a transport that runs on other sockets than those of grpc-netty-shaded, which it then
+     * does not need.
+     *
+     * @param bootGuard the guard of this member's data directory; null to detect only wiped ones
+     * @param newSockets called once; {@link #close} shuts the result down
+     */
+    public GrpcTransport(
+            TransportSettings settings,
+            Incarnations incarnations,
+            @Nullable BootGuard bootGuard,
+            Supplier<PeerSockets> newSockets) {
+        this.sockets = newSockets.get();
         this.bootGuard = bootGuard;
         this.settings = settings;
         this.peers = new PeerDirectory(settings, warnings, System::nanoTime);
@@ -90,7 +106,6 @@ public final class GrpcTransport implements Transport {
     @Override
     public synchronized void start(Receiver receiver) {
         Check.that(server == null, "the transport was already started");
-        GrpcLogThrottle.install();
         helloExchange.attach(receiver);
         PeerService inbound =
                 new PeerService(
@@ -121,8 +136,10 @@ public final class GrpcTransport implements Transport {
             // This channel never connects. It shows here, and not later on an event loop, whether
             // gRPC's client side links.
             Address own = settings.listen().getFirst();
-            GrpcSockets.peerChannelBuilder(settings, own, loops.next()).build().shutdownNow();
-            return GrpcSockets.serverBuilder(settings, loops)
+            GrpcSockets.peerChannelBuilder(settings, own, sockets, sockets.nextEventLoop())
+                    .build()
+                    .shutdownNow();
+            return GrpcSockets.serverBuilder(settings, sockets)
                     .addService(inbound.definition())
                     .build()
                     .start();
@@ -135,7 +152,7 @@ public final class GrpcTransport implements Transport {
     }
 
     private ConnectionGroup newGroup(ConnectionType type, Receiver receiver) {
-        EventLoop loop = loops.next();
+        ScheduledExecutorService loop = sockets.nextEventLoop();
         return new ConnectionGroup(
                 peer ->
                         new OutboundConnection(
@@ -146,6 +163,7 @@ public final class GrpcTransport implements Transport {
                                 receiver,
                                 counters(peer),
                                 warnings,
+                                sockets,
                                 loop),
                 loop);
     }
@@ -304,10 +322,10 @@ public final class GrpcTransport implements Transport {
 
     @Override
     public synchronized void close() {
-        if (loops.isShuttingDown()) {
-            return;
-        }
         synchronized (connectionsLock) {
+            if (closing) {
+                return;
+            }
             closing = true;
             if (service != null) {
                 service.close();
@@ -315,9 +333,7 @@ public final class GrpcTransport implements Transport {
         }
         groups.values().forEach(ConnectionGroup::close);
         boolean terminated = closeServer();
-        terminated &=
-                loops.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        terminated &= sockets.shutdown(Duration.ofSeconds(CLOSE_TIMEOUT_SECONDS));
         if (!terminated) {
             warnings.warn(
                     "the peer connections did not close within " + CLOSE_TIMEOUT_SECONDS + " s");

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The information needed to join a cluster. A server that was added, but does not know its id yet,
@@ -23,6 +24,10 @@ import java.util.concurrent.TimeUnit;
  * @param addresses the peer URLs of those members
  */
 public record Joining(long clusterId, String initialCluster, Members members, Addresses addresses) {
+    /** Netty's default. The timeout of the call usually ends an attempt earlier. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * Fetches the information from the member at {@code address}, blocking until it responds.
@@ -35,19 +40,39 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
      */
     public static Joining fetch(Address address, @Nullable PeerTls tls, Duration timeout)
             throws IOException {
+        return fetch(address, tls, timeout, ShadedPeerSockets::new);
+    }
+
+    /**
+     * Like {@link #fetch(Address, PeerTls, Duration)}, on other sockets than those of
+     * grpc-netty-shaded.
+     *
+     * @param newSockets called once; the result is shut down before this method returns
+     */
+    public static Joining fetch(
+            Address address,
+            @Nullable PeerTls tls,
+            Duration timeout,
+            Supplier<PeerSockets> newSockets)
+            throws IOException {
         try {
-            return call(address, tls, timeout);
+            PeerSockets sockets = newSockets.get();
+            try {
+                return call(address, tls, timeout, sockets);
+            } finally {
+                sockets.shutdown(CLOSE_TIMEOUT);
+            }
         } catch (LinkageError failure) {
             throw GrpcVersions.incompatible(failure);
         }
     }
 
-    private static Joining call(Address address, @Nullable PeerTls tls, Duration timeout)
+    private static Joining call(
+            Address address, @Nullable PeerTls tls, Duration timeout, PeerSockets sockets)
             throws IOException {
         ManagedChannel channel =
-                GrpcSockets.channelBuilder(address, tls)
-                        .disableServiceConfigLookUp()
-                        .proxyDetector(ignored -> null)
+                GrpcSockets.channelBuilder(
+                                address, tls, CONNECT_TIMEOUT, sockets, sockets.nextEventLoop())
                         .build();
         try {
             return PeerMessages.decodeMembersReply(
@@ -67,12 +92,21 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
             throw new IOException(
                     "the member's response is malformed: " + malformed.what(), malformed);
         } finally {
-            channel.shutdownNow();
+            close(channel);
+        }
+    }
+
+    /** Waits, because Netty logs an error for a channel whose event loop ends before it. */
+    private static void close(ManagedChannel channel) {
+        try {
+            channel.shutdownNow().awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
     /**
-     * @deprecated Use {@link #fetch}.
+     * @deprecated Use {@link #fetch(Address, PeerTls, Duration)}.
      */
     @Deprecated
     public static Joining ask(Address address, @Nullable PeerTls tls, Duration timeout)

@@ -7,7 +7,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.node.Frame;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,7 +49,8 @@ final class OutboundConnection {
     private final Receiver receiver;
     private final PeerCounters counters;
     private final RateLimitedLog warnings;
-    private final EventLoop loop;
+    private final PeerSockets sockets;
+    private final ScheduledExecutorService loop;
     private final SendQueue queue;
 
     private List<Address> addresses = List.of();
@@ -70,7 +71,8 @@ final class OutboundConnection {
             Receiver receiver,
             PeerCounters counters,
             RateLimitedLog warnings,
-            EventLoop loop) {
+            PeerSockets sockets,
+            ScheduledExecutorService loop) {
         this.settings = settings;
         this.limits = settings.limits();
         this.peer = peer;
@@ -79,6 +81,7 @@ final class OutboundConnection {
         this.receiver = receiver;
         this.counters = counters;
         this.warnings = warnings;
+        this.sockets = sockets;
         this.loop = loop;
         this.queue = new SendQueue(limits);
     }
@@ -205,7 +208,7 @@ final class OutboundConnection {
 
     private boolean runOnLoop(Runnable task) {
         try {
-            if (loop.inEventLoop()) {
+            if (sockets.isInEventLoop(loop)) {
                 task.run();
             } else {
                 loop.execute(task);
@@ -232,7 +235,8 @@ final class OutboundConnection {
             next =
                     new Attempt(
                             address,
-                            GrpcSockets.peerChannelBuilder(settings, address, loop).build());
+                            GrpcSockets.peerChannelBuilder(settings, address, sockets, loop)
+                                    .build());
         } catch (RuntimeException e) {
             LOG.log(Level.WARNING, "cannot connect to peer " + peer + " at " + address, e);
             schedule(this::connect, jittered(backoff(limits, consecutiveFailures++)));

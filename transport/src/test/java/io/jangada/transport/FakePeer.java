@@ -5,13 +5,13 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.jangada.node.Frame;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class FakePeer implements AutoCloseable {
     private volatile Set<ConnectionType> unknown;
     private final ServerId from;
     private final TestTransport member;
-    private final EventLoopGroup loops = GrpcSockets.newEventLoops();
+    private final PeerSockets sockets = new ShadedPeerSockets();
     private final Server server;
 
     FakePeer(TransportSettings settings, Set<ConnectionType> unread, Set<ConnectionType> unknown)
@@ -47,7 +47,7 @@ final class FakePeer implements AutoCloseable {
         member = new TestTransport(settings);
         HelloExchange hellos = TestTransport.newHelloExchange(settings, member);
         server =
-                GrpcSockets.serverBuilder(settings, loops)
+                GrpcSockets.serverBuilder(settings, sockets)
                         .addService(
                                 ServerServiceDefinition.builder(PeerProtocol.SERVICE)
                                         .addMethod(
@@ -129,9 +129,7 @@ final class FakePeer implements AutoCloseable {
     public void close() {
         server.shutdownNow();
         member.close();
-        boolean ended =
-                loops.shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                        .awaitUninterruptibly(5, TimeUnit.SECONDS);
+        boolean ended = sockets.shutdown(Duration.ofSeconds(10));
         if (!ended) {
             throw new AssertionError("the connections of a fake peer did not end in time");
         }

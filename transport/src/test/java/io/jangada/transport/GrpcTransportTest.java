@@ -3,8 +3,6 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -18,12 +16,13 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 
 /** Tests two transports that are connected over loopback. */
 class GrpcTransportTest {
@@ -224,14 +223,13 @@ class GrpcTransportTest {
 
     @Test
     void eachConnectionTypeHasItsOwnEventLoop() {
-        EventLoopGroup loops = GrpcSockets.newEventLoops();
-        Set<EventLoop> different = new HashSet<>();
+        PeerSockets sockets = new ShadedPeerSockets();
+        Set<Executor> different = new HashSet<>();
         for (int lane = 0; lane < ConnectionType.values().length; lane++) {
-            different.add(loops.next());
+            different.add(sockets.nextEventLoop());
         }
         assertThat(different).hasSize(3);
-        assertThat(loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5000))
-                .isTrue();
+        assertThat(sockets.shutdown(Duration.ofSeconds(5))).isTrue();
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.raft.Bytes;
@@ -27,6 +26,7 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,11 +45,12 @@ import java.util.stream.Stream;
  * peer.
  */
 class InvalidPeerTrafficTest {
-    private final EventLoopGroup loops = GrpcSockets.newEventLoops();
+    private final PeerSockets sockets = new ShadedPeerSockets();
     private TransportSettings settingsA = TestTransport.settings(1, 1, 2, 1);
     private TestTransport b = new TestTransport(settingsA);
     private ManagedChannel channel =
-            GrpcSockets.peerChannelBuilder(settingsA, TestTransport.loopback(1), loops.next())
+            GrpcSockets.peerChannelBuilder(
+                            settingsA, TestTransport.loopback(1), sockets, sockets.nextEventLoop())
                     .build();
 
     @BeforeEach
@@ -64,7 +65,10 @@ class InvalidPeerTrafficTest {
         b = new TestTransport(settingsB).start();
         channel =
                 GrpcSockets.peerChannelBuilder(
-                                settingsA, TestTransport.loopback(portB), loops.next())
+                                settingsA,
+                                TestTransport.loopback(portB),
+                                sockets,
+                                sockets.nextEventLoop())
                         .build();
     }
 
@@ -77,10 +81,7 @@ class InvalidPeerTrafficTest {
         }
         channel.shutdownNow();
         b.close();
-        assertThat(
-                        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                                .awaitUninterruptibly(5, TimeUnit.SECONDS))
-                .isTrue();
+        assertThat(sockets.shutdown(Duration.ofSeconds(10))).isTrue();
     }
 
     private void assertClosedAfter(byte[] garbage) throws IOException {
@@ -268,7 +269,9 @@ class InvalidPeerTrafficTest {
                 () -> Stream.generate(() -> line).limit(1000).filter(filter::isLoggable).count();
 
         assertThat(countPassed.call()).as("on a thread of the application").isEqualTo(1000);
-        assertThat(loops.submit(countPassed).get()).as("on an event loop").isLessThan(100);
+        assertThat(sockets.nextEventLoop().submit(countPassed).get())
+                .as("on an event loop")
+                .isLessThan(100);
     }
 
     @Test

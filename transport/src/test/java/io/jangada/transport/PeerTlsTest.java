@@ -131,7 +131,15 @@ final class PeerTlsTest {
      * Opens a stream to member 2 with these settings, and returns the status with which it ends.
      */
     private Status hello(TransportSettings by) {
-        ManagedChannel channel = GrpcSockets.channelBuilder(address(2), by.tls()).build();
+        PeerSockets sockets = new ShadedPeerSockets();
+        ManagedChannel channel =
+                GrpcSockets.channelBuilder(
+                                address(2),
+                                by.tls(),
+                                Duration.ofSeconds(30),
+                                sockets,
+                                sockets.nextEventLoop())
+                        .build();
         try (TestTransport silent = new TestTransport(by)) {
             CompletableFuture<Status> end = new CompletableFuture<>();
             ClientCall<FrameBatch, FrameBatch> call =
@@ -149,6 +157,7 @@ final class PeerTlsTest {
             return end.orTimeout(20, TimeUnit.SECONDS).join();
         } finally {
             channel.shutdownNow();
+            sockets.shutdown(Duration.ofSeconds(10));
         }
     }
 
