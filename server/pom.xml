@@ -19,7 +19,15 @@
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>rocksdb</artifactId></dependency>
-    <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>
+    <!-- The peer transport runs on the server's own Netty. The tests get the shaded one from the client. -->
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>transport</artifactId>
+      <exclusions>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>

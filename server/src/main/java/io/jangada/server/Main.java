@@ -40,21 +40,13 @@ public final class Main {
     /** The exit status after a usage or start-up error. */
     static final int EXIT_FAILURE = 1;
 
-    /** The system properties for buffer leak detection in Netty and in gRPC's shaded copy of it. */
-    private static final List<String> LEAK_DETECTION =
-            List.of(
-                    "io.netty.leakDetection.level",
-                    "io.grpc.netty.shaded.io.netty.leakDetection.level");
+    private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     private static final String EVENT_LOOPS = "com.linecorp.armeria.numCommonWorkers";
 
-    /** The system properties for the number of buffer pools, in both copies of Netty. */
+    /** The system properties for the number of buffer pools in Netty. */
     private static final List<String> ARENAS =
-            List.of(
-                    "io.netty.allocator.numDirectArenas",
-                    "io.netty.allocator.numHeapArenas",
-                    "io.grpc.netty.shaded.io.netty.allocator.numDirectArenas",
-                    "io.grpc.netty.shaded.io.netty.allocator.numHeapArenas");
+            List.of("io.netty.allocator.numDirectArenas", "io.netty.allocator.numHeapArenas");
 
     private static final long HEAP_BYTES_PER_ARENA = 100 << 20;
 
@@ -66,7 +58,7 @@ public final class Main {
      */
     public static void main(String[] arguments) throws InterruptedException {
         // Leak detection costs two stack traces per hundred buffers, so it is opt-in.
-        LEAK_DETECTION.forEach(name -> System.getProperties().putIfAbsent(name, "disabled"));
+        System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
         // Event loops never block. Armeria's default of two per core doubles the wake-ups per
         // batch.
         int cores = Runtime.getRuntime().availableProcessors();

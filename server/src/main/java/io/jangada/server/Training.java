@@ -6,7 +6,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.Compare;
 import io.jangada.api.etcdserverpb.KVGrpc;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,10 +88,22 @@ final class HostNamesIT {
                     .doesNotContain("Exception", "io.grpc");
             assertThat(second.log()).doesNotContain("Unknown channel option");
         }
+        assertLoadedOneNetty(0);
+        assertLoadedOneNetty(1);
+    }
+
+    /** These members have used TLS and both directions of the peer transport. */
+    private void assertLoadedOneNetty(int index) throws IOException {
+        List<String> classes = Files.readAllLines(folder.resolve("classes" + index));
+        assertThat(classes.stream().filter(line -> line.contains(" io.grpc.netty.")))
+                .isNotEmpty()
+                .noneMatch(line -> line.contains(" io.grpc.netty.shaded."));
     }
 
     private TestProcess member(int index, String clientUrl) {
-        List<String> command = new ArrayList<>(JangadaCommand.server(List.of(hostsFile())));
+        String logClasses = "-Xlog:class+load:file=" + file("classes" + index) + "::filecount=0";
+        List<String> command =
+                new ArrayList<>(JangadaCommand.server(List.of(hostsFile(), logClasses)));
         command.add("--name=m" + index);
         command.add("--data-dir=" + file("m" + index));
         command.add("--listen-client-urls=" + clientUrl);

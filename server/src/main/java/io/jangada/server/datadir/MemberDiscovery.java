@@ -3,6 +3,7 @@ package io.jangada.server.datadir;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
 
@@ -119,7 +120,9 @@ final class MemberDiscovery {
                 return;
             }
             try {
-                Joining response = Joining.fetch(url.peerAddress(), tls, REQUEST_TIMEOUT);
+                Joining response =
+                        Joining.fetch(
+                                url.peerAddress(), tls, REQUEST_TIMEOUT, NettyPeerSockets::new);
                 if (clusterId != 0 && response.clusterId() != clusterId) {
                     throw new IOException("the peer belongs to another cluster");
                 }

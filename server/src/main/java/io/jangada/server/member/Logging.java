@@ -45,8 +45,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
             "com.linecorp.armeria.internal.common.AbstractHttp2ConnectionHandler";
 
     /** Reports, at level INFO, connections to the peer port that do not speak gRPC. */
-    private static final String PEER_CONNECTIONS =
-            "io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections";
+    private static final String PEER_CONNECTIONS = "io.grpc.netty.NettyServerTransport.connections";
 
     private static final int HELD_EVENTS_MAX = 1024;
     private static final Queue<ILoggingEvent> HELD = new ArrayBlockingQueue<>(HELD_EVENTS_MAX);

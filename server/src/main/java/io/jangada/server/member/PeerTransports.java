@@ -7,6 +7,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.ServerTlsConfigurer;
+import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Address;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.TransportLimits;
@@ -44,7 +45,8 @@ final class PeerTransports {
                         TransportLimits.DEFAULT.withConnections(
                                 FileDescriptorBudget.peerConnectionsMax())),
                 data.peers(),
-                data.bootGuard());
+                data.bootGuard(),
+                NettyPeerSockets::new);
     }
 
     /**

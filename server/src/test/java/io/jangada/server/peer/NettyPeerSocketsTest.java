@@ -1,0 +1,84 @@
+package io.jangada.server.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Server;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.TransportSettings;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** The tests of whole members cover TLS, Unix domain sockets and joining on these sockets. */
+final class NettyPeerSocketsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final PeerSockets sockets = new NettyPeerSockets();
+
+    @AfterEach
+    void shutDown() {
+        assertThat(sockets.shutdown(TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void hasOwnThreadForEachConnectionType() throws Exception {
+        Set<Thread> threads = new HashSet<>();
+        for (int i = 0; i < PeerSockets.EVENT_LOOP_COUNT; i++) {
+            ScheduledExecutorService loop = sockets.nextEventLoop();
+            assertThat(sockets.isInEventLoop(loop)).isFalse();
+            assertThat(loop.submit(() -> sockets.isInEventLoop(loop)).get()).isTrue();
+            threads.add(loop.submit(Thread::currentThread).get());
+        }
+
+        assertThat(threads)
+                .hasSize(3)
+                .allMatch(Thread::isDaemon)
+                .allMatch(thread -> thread.getName().startsWith("jangada-peer"));
+    }
+
+    @Test
+    void closesConnectionsBeyondTheLimit() throws Exception {
+        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        int max = 32;
+        TransportLimits limits = TransportLimits.DEFAULT.withConnections(max);
+        TransportSettings settings =
+                new TransportSettings(
+                        new ServerId(1), List.of(any), new TreeMap<>(), 1, 1, "a=1", limits);
+        Server server = sockets.newServerBuilder(settings).build().start();
+        Set<Socket> open = new HashSet<>();
+        try {
+            for (int i = 0; i < max; i++) {
+                assertThat(isServed(server, open)).as("connection %d", i).isTrue();
+            }
+
+            assertThat(isServed(server, open)).isFalse();
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
+            }
+            server.shutdownNow().awaitTermination();
+        }
+    }
+
+    /** A server that accepts a connection sends its HTTP/2 settings at once. */
+    private static boolean isServed(Server server, Set<Socket> open) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort());
+        open.add(socket);
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
+        return socket.getInputStream().read() >= 0;
+    }
+}
