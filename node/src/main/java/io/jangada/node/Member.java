@@ -424,10 +424,20 @@ public final class Member<R> {
 
     /** See {@link Node#read(ReadMode)}. */
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
+        return startRead(mode, false);
+    }
+
+    /** See {@link Node#readDirect}. */
+    public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
+        return startRead(mode, true);
+    }
+
+    private CompletableFuture<ReadOutcome> startRead(ReadMode mode, boolean direct) {
         if (driver.isBehind()) {
             return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
         }
-        CompletableFuture<ReadOutcome> read = startupGate.track(reads.offer(mode));
+        CompletableFuture<ReadOutcome> read =
+                startupGate.track(direct ? reads.offerDirect(mode) : reads.offer(mode));
         wakes.driver().run();
         return read;
     }
@@ -670,6 +680,33 @@ public final class Member<R> {
     /** See {@link Node#status}. */
     public Status status() {
         return driver.status();
+    }
+
+    /**
+     * Stops waking the driver for batches that it does not wait for. {@link #status} may then show
+     * an applied index that is one tick old, and {@link #currentStatus} corrects that.
+     */
+    void stopRoutineWakes() {
+        inbox.stopRoutineWakes();
+    }
+
+    /** Like {@link #status}, with the applier's own index. */
+    Status currentStatus() {
+        Status status = driver.status();
+        long applied = Math.min(applier.lastApplied(), status.commitIndex());
+        return applied <= status.lastApplied()
+                ? status
+                : new Status(
+                        status.self(),
+                        status.role(),
+                        status.currentTerm(),
+                        status.leader(),
+                        status.firstLogIndex(),
+                        status.snapshotIndex(),
+                        status.lastLogIndex(),
+                        status.durableIndex(),
+                        status.commitIndex(),
+                        applied);
     }
 
     boolean isFlightRecorderDisabled() {

@@ -266,6 +266,7 @@ public final class Node<R> implements AutoCloseable {
                         new Member.Wakes(driver, apply, snapshot, lane -> raise(disk, lane)),
                         new Member.Instruments(Probes.NONE, events),
                         versions);
+        member.stopRoutineWakes();
         PartThreads threads = new PartThreads("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->
                 threads.start(
@@ -402,6 +403,16 @@ public final class Node<R> implements AutoCloseable {
      */
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
         return member.read(mode);
+    }
+
+    /**
+     * Like {@link #read(ReadMode)}, with one thread hand-off less: if the read index is already
+     * applied, the Raft thread completes the future. A callback may therefore run while the apply
+     * thread applies a command, and delays heartbeats while it runs. It should only pass the read
+     * on to another thread.
+     */
+    public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
+        return member.readDirect(mode);
     }
 
     /**
@@ -601,11 +612,11 @@ public final class Node<R> implements AutoCloseable {
     }
 
     /**
-     * Returns this member's role, term, leader and log indexes, as last published by the Raft
-     * thread.
+     * Returns this member's role, term, leader and log indexes, as last published by the Raft and
+     * apply threads.
      */
     public Status status() {
-        return member.status();
+        return member.currentStatus();
     }
 
     /** Returns a live view of this member's queue depths and latencies, for monitoring. */

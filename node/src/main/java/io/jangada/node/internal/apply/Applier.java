@@ -132,7 +132,7 @@ public final class Applier<R> implements Part {
     private volatile boolean stopped;
 
     /** True once the state machine has thrown. The driver is notified and stops the member. */
-    private boolean failed;
+    private volatile boolean failed;
 
     private volatile @Nullable Throwable applyFailure;
     private volatile long failedIndex;
@@ -140,6 +140,9 @@ public final class Applier<R> implements Part {
     private long activityIndex;
 
     private long duplicates;
+
+    /** Whether the current batch has an entry other than a whole command of the application. */
+    private boolean batchConcernsDriver;
 
     public Applier(
             StateMachine<R> machine,
@@ -246,10 +249,20 @@ public final class Applier<R> implements Part {
 
     /** Completes {@code batch} as soon as {@code readIndex} is applied. Driver thread. */
     public void read(long readIndex, PendingReads.ReadBatch batch) {
+        long published = lastApplied;
+        if (batch.direct && readIndex <= published && !failed && coversStoredState(published)) {
+            reads.complete(batch, new ReadOutcome.Ready(published));
+            return;
+        }
         synchronized (this) {
             incomingReads.add(new WaitingRead(readIndex, batch));
         }
         wake.run();
+    }
+
+    /** A read before the end of the replay reveals a mismatch, which the apply thread reports. */
+    private boolean coversStoredState(long index) {
+        return durable == null || index >= durable.stored().index();
     }
 
     public NodeState state() {
@@ -557,6 +570,7 @@ public final class Applier<R> implements Part {
         long bytes = 0;
         boolean snapshotDue = false;
         boolean full = false;
+        batchConcernsDriver = false;
         while (!snapshotDue && !full && queue.peek() instanceof EntryBatch batch) {
             setActivity(Activity.APPLYING, batch.first());
             Check.that(
@@ -589,7 +603,12 @@ public final class Applier<R> implements Part {
         snapshotBytes = machine.snapshotBytes() + state.sessions().snapshotBytes();
         lastApplied = index;
         publishOwnFragment();
-        inbox.report(new DriverInbox.EntriesApplied(index, bytes));
+        DriverInbox.EntriesApplied applied = new DriverInbox.EntriesApplied(index, bytes);
+        if (batchConcernsDriver || proposals.isAnyOvertaken()) {
+            inbox.report(applied);
+        } else {
+            inbox.reportRoutine(applied);
+        }
         if (snapshotDue) {
             setActivity(Activity.SNAPSHOTTING, index);
             reportSnapshot();
@@ -601,6 +620,7 @@ public final class Applier<R> implements Part {
 
     private void apply(long index, Payload payload, List<Completion<R>> completions) {
         fragments.discardIdle(index);
+        batchConcernsDriver |= payload.kind() != Payload.Kind.COMMAND;
         switch (payload.kind()) {
             case NO_OP -> {}
             case CONFIGURATION -> {
@@ -627,6 +647,7 @@ public final class Applier<R> implements Part {
     }
 
     private void applyFragment(long index, Payload payload, List<Completion<R>> completions) {
+        batchConcernsDriver = true;
         Fragment fragment = Fragment.decode(payload);
         if (fragment == null) {
             return; // Every member drops it alike, as it does a sequence number of 0.
@@ -720,6 +741,7 @@ public final class Applier<R> implements Part {
     }
 
     private void applyNodeCommand(NodeCommand command) {
+        batchConcernsDriver = true;
         int before = state.clusterVersion();
         state.apply(command, deduplication);
         if (state.clusterVersion() > before) {

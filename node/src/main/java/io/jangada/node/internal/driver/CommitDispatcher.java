@@ -89,9 +89,10 @@ final class CommitDispatcher<R> {
             if (cached != null) {
                 passToApplier(first, cached);
             } else if (first > durableIndex || !fetch(first, last)) {
-                return;
+                break;
             }
         }
+        inbox.setAwaitsApplier(dispatchedIndex < commitIndex);
     }
 
     /**

@@ -130,6 +130,10 @@ public final class DriverInbox implements Transport.Receiver {
     private final PayloadQueue chunks = new PayloadQueue();
     private int controlFrames;
     private long dropped;
+    private boolean routineWakes = true;
+
+    /** Changed only by the driver, under the lock. */
+    private boolean awaitsApplier;
 
     // What the member publishes for the transport's handshake.
     private volatile VersionSupport versionSupport = VersionSupport.DEFAULT;
@@ -290,6 +294,42 @@ public final class DriverInbox implements Transport.Receiver {
             urgent.add(event);
         }
         wake.run();
+    }
+
+    /**
+     * Adds the report of a batch that changes nothing for the driver but its count of what is
+     * applied. After {@link #stopRoutineWakes}, the driver finds it in its next turn, at the latest
+     * at its next tick.
+     */
+    public void reportRoutine(EntriesApplied event) {
+        boolean wakes;
+        synchronized (this) {
+            urgent.add(event);
+            wakes = routineWakes || awaitsApplier;
+        }
+        if (wakes) {
+            wake.run();
+        }
+    }
+
+    /** From now on, {@link #reportRoutine} wakes the driver only while it awaits the applier. */
+    public synchronized void stopRoutineWakes() {
+        routineWakes = false;
+    }
+
+    /** Sets whether the driver holds back entries until the applier reports. Driver thread. */
+    public void setAwaitsApplier(boolean awaits) {
+        if (awaits == awaitsApplier) {
+            return;
+        }
+        boolean missed;
+        synchronized (this) {
+            awaitsApplier = awaits;
+            missed = awaits && !routineWakes && !urgent.isEmpty();
+        }
+        if (missed) {
+            wake.run();
+        }
     }
 
     /** Removes and returns all queued events, in priority order. */

@@ -24,11 +24,16 @@ public final class PendingReads {
         /** False if the batch is complete as soon as its read index is known. */
         public final boolean awaitsApply;
 
+        /** True if the driver may complete the batch when its read index is already applied. */
+        public final boolean direct;
+
         private ReadBatch(
                 ReadMode mode,
                 List<CompletableFuture<ReadOutcome>> reads,
                 long deadline,
-                boolean awaitsApply) {
+                boolean awaitsApply,
+                boolean direct) {
+            this.direct = direct;
             this.awaitsApply = awaitsApply;
             this.mode = mode;
             this.reads = reads;
@@ -43,6 +48,8 @@ public final class PendingReads {
     private List<CompletableFuture<ReadOutcome>> newWithoutApply = new ArrayList<>();
     private final EnumMap<ReadMode, List<CompletableFuture<ReadOutcome>>> newReads =
             new EnumMap<>(ReadMode.class);
+    private final EnumMap<ReadMode, List<CompletableFuture<ReadOutcome>>> newDirectReads =
+            new EnumMap<>(ReadMode.class);
     private int count;
     private boolean stopped;
 
@@ -52,7 +59,12 @@ public final class PendingReads {
 
     /** Adds a read and returns its future, which is already complete if the read is rejected. */
     public CompletableFuture<ReadOutcome> offer(ReadMode mode) {
-        return offer(mode, true);
+        return offer(mode, true, false);
+    }
+
+    /** Like {@link #offer}, for a read whose callbacks may run on the Raft thread. */
+    public CompletableFuture<ReadOutcome> offerDirect(ReadMode mode) {
+        return offer(mode, true, true);
     }
 
     /**
@@ -60,17 +72,20 @@ public final class PendingReads {
      * state machine.
      */
     public CompletableFuture<ReadOutcome> offerWithoutApply() {
-        return offer(ReadMode.READ_INDEX, false);
+        return offer(ReadMode.READ_INDEX, false, false);
     }
 
-    private CompletableFuture<ReadOutcome> offer(ReadMode mode, boolean awaitsApply) {
+    private CompletableFuture<ReadOutcome> offer(
+            ReadMode mode, boolean awaitsApply, boolean direct) {
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
         Reason refused;
         synchronized (this) {
             if (!stopped && count - (awaitsApply ? 0 : WITHOUT_APPLY_RESERVE) < countMax) {
                 count++;
                 if (awaitsApply) {
-                    newReads.computeIfAbsent(mode, ignored -> new ArrayList<>()).add(read);
+                    (direct ? newDirectReads : newReads)
+                            .computeIfAbsent(mode, ignored -> new ArrayList<>())
+                            .add(read);
                 } else {
                     newWithoutApply.add(read);
                 }
@@ -83,7 +98,7 @@ public final class PendingReads {
     }
 
     public synchronized boolean isEmpty() {
-        return newReads.isEmpty() && newWithoutApply.isEmpty();
+        return newReads.isEmpty() && newDirectReads.isEmpty() && newWithoutApply.isEmpty();
     }
 
     /** The number of reads that have not completed. */
@@ -91,13 +106,18 @@ public final class PendingReads {
         return count;
     }
 
-    /** Returns the reads added since the last call, as one batch for each mode. */
+    /** Returns the reads added since the last call, as one batch for each mode and kind. */
     public synchronized List<ReadBatch> take(long deadline) {
         List<ReadBatch> batches = new ArrayList<>();
-        newReads.forEach((mode, reads) -> batches.add(new ReadBatch(mode, reads, deadline, true)));
+        newReads.forEach(
+                (mode, reads) -> batches.add(new ReadBatch(mode, reads, deadline, true, false)));
         newReads.clear();
+        newDirectReads.forEach(
+                (mode, reads) -> batches.add(new ReadBatch(mode, reads, deadline, true, true)));
+        newDirectReads.clear();
         if (!newWithoutApply.isEmpty()) {
-            batches.add(new ReadBatch(ReadMode.READ_INDEX, newWithoutApply, deadline, false));
+            batches.add(
+                    new ReadBatch(ReadMode.READ_INDEX, newWithoutApply, deadline, false, false));
             newWithoutApply = new ArrayList<>();
         }
         return batches;

@@ -93,6 +93,16 @@ class DriverInboxTest {
     }
 
     @Test
+    void routineReportWakesADriverThatStartsToWaitAfterIt() {
+        inbox.stopRoutineWakes();
+        inbox.reportRoutine(new DriverInbox.EntriesApplied(1, 10));
+        assertThat(wakes).isEqualTo(0);
+
+        inbox.setAwaitsApplier(true);
+        assertThat(wakes).isEqualTo(1);
+    }
+
+    @Test
     void batchOfFramesWakesOnceAndCountsDrops() {
         List<Frame> batch = List.of(append(1), heartbeat(), append(2), append(3), append(4));
         assertThat(inbox.receive(PEER, batch)).isEqualTo(1);

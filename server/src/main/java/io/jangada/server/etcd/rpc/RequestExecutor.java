@@ -410,7 +410,7 @@ public final class RequestExecutor {
 
     /**
      * Runs {@code ready} once the store has every write that was acknowledged before this call. It
-     * may run on the apply thread, so it must be short. A failure goes to {@code out} instead.
+     * may run on the Raft thread, so it must not block. A failure goes to {@code out} instead.
      */
     public void awaitLinearizable(StreamObserver<?> out, Runnable ready) {
         if (isLearner()) {
@@ -418,7 +418,7 @@ public final class RequestExecutor {
             return;
         }
         CallContext call = CallContext.current();
-        replica.read(outcome -> {
+        replica.readDirect(outcome -> {
             switch (outcome) {
                 case ReadOutcome.Ready _ -> ready.run();
                 case ReadOutcome.Refused(Reason reason) ->

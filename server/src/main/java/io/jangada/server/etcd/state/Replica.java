@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 
 /**
  * The services' access to the replicated database: this member's store, proposals and linearizable
- * reads. Thread-safe. Callbacks run on the apply thread, so they must be short.
+ * reads. Thread-safe. Callbacks run on the node's threads, so they must be short.
  */
 public final class Replica {
     /** The largest command at cluster version 1, where the node cannot split one over entries. */
@@ -171,14 +171,25 @@ public final class Replica {
      * contains every write acknowledged before this call.
      */
     public void read(Consumer<ReadOutcome> callback) {
-        long startNanos = System.nanoTime();
+        track(System.nanoTime(), node.read(settings.reads()), callback);
+    }
+
+    /**
+     * Like {@link #read}, with one thread hand-off less. {@code callback} usually runs on the Raft
+     * thread, so it must only pass the read on to another thread.
+     */
+    public void readDirect(Consumer<ReadOutcome> callback) {
+        track(System.nanoTime(), node.readDirect(settings.reads()), callback);
+    }
+
+    private void track(
+            long startNanos, CompletableFuture<ReadOutcome> read, Consumer<ReadOutcome> callback) {
         CompletableFuture<?> _ =
-                node.read(settings.reads())
-                        .thenAccept(outcome -> {
-                            boolean ready = outcome instanceof ReadOutcome.Ready;
-                            counters.recordReadIndex(ready, System.nanoTime() - startNanos);
-                            callback.accept(outcome);
-                        });
+                read.thenAccept(outcome -> {
+                    boolean ready = outcome instanceof ReadOutcome.Ready;
+                    counters.recordReadIndex(ready, System.nanoTime() - startNanos);
+                    callback.accept(outcome);
+                });
     }
 
     /** Whether the store has everything that was acknowledged before this member started. */
