@@ -649,8 +649,8 @@ public final class Member<R> {
     }
 
     /**
-     * Returns the part that writes, sends, downloads and reads snapshots. Run it at least every 50
-     * ms.
+     * Returns the part that writes, sends, downloads and reads snapshots. Run it at least twice a
+     * second, and sooner if its {@link Part#patience} says so.
      */
     public Part snapshotWorker() {
         return snapshotWorker;
@@ -707,6 +707,11 @@ public final class Member<R> {
                         status.durableIndex(),
                         status.commitIndex(),
                         applied);
+    }
+
+    /** See {@link FlightRecorder#paced}. */
+    Part pacedFlightRecorder(Runnable wake) {
+        return flightRecorder.paced(wake);
     }
 
     boolean isFlightRecorderDisabled() {

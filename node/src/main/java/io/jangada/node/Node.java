@@ -70,14 +70,11 @@ public final class Node<R> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Node.class.getName());
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /**
-     * The flight recorder is polled, never woken. A killed process loses this much of the
-     * recording.
-     */
-    private static final long RECORDER_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** For the parts that have no timer, and are woken for all their work. */
+    private static final long UNTIMED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How often the snapshot worker checks its rate limits and request timeouts. */
-    private static final long SNAPSHOT_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A killed process loses at most this much of an idle member's recorded heartbeats. */
+    private static final long RECORDER_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
     private static final long CLOSE_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -273,13 +270,14 @@ public final class Node<R> implements AutoCloseable {
                         lane.name().toLowerCase(Locale.ROOT),
                         member.disk(lane),
                         signal,
-                        IDLE_NANOS));
+                        idleNanos(lane)));
         if (config.blackBoxBytes() > 0) {
-            threads.start("box", member.flightRecorder(), new WakeSignal(), RECORDER_IDLE_NANOS);
+            WakeSignal box = new WakeSignal();
+            threads.start("box", member.pacedFlightRecorder(box), box, RECORDER_IDLE_NANOS);
         }
-        threads.start("log", log, logSignal, IDLE_NANOS);
+        threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
         threads.start("apply", member.applier(), apply, IDLE_NANOS);
-        threads.start("snapshot", member.snapshotWorker(), snapshot, SNAPSHOT_IDLE_NANOS);
+        threads.start("snapshot", member.snapshotWorker(), snapshot, IDLE_NANOS);
         // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
         // batch.
@@ -293,6 +291,13 @@ public final class Node<R> implements AutoCloseable {
             throw failure;
         }
         return node;
+    }
+
+    private static long idleNanos(Lane lane) {
+        return switch (lane) {
+            case APPEND, PREPARE -> IDLE_NANOS;
+            case VOTE, FETCH -> UNTIMED_IDLE_NANOS;
+        };
     }
 
     private static void raise(EnumMap<Lane, WakeSignal> disk, Lane lane) {

@@ -11,6 +11,7 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
+import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Probes;
 import io.jangada.raft.Raft;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs three members with flight recorders, and replays their recordings. */
 class FlightRecorderTest {
@@ -317,6 +319,35 @@ class FlightRecorderTest {
         ByteBuffer bytes = ByteBuffer.allocate((int) disk.size(FlightRecorderFormat.FILE_NAME));
         assertThat(disk.read(FlightRecorderFormat.FILE_NAME, 0, bytes)).isEqualTo(bytes.capacity());
         return Bytes.copyOf(bytes.flip());
+    }
+
+    @Test
+    void pacedWriterSleepsUntilTheStateChanges() {
+        long second = 1000 * VirtualCluster.MILLISECOND;
+        Settings settings = Settings.of(100, 1000);
+        FlightRecorder recorder =
+                new FlightRecorder(new HeapDisk(), 1 << 20, new ServerId(1), settings);
+        Raft raft = follower(recorder, Entries.none(1), settings);
+        AtomicInteger wakes = new AtomicInteger();
+        Part paced = recorder.paced(wakes::incrementAndGet);
+        paced.turn();
+        recorder.step(raft, new Input.Tick(7));
+        assertThat(wakes).hasValue(0);
+        assertThat(paced.patience(second)).isEqualTo(second);
+
+        Message newTerm = new Message.AppendEntries(5, 0, 0, 0, Entries.none(1));
+        recorder.step(raft, new Input.Receive(new ServerId(2), newTerm));
+        assertThat(wakes).hasValue(1);
+        paced.turn();
+        assertThat(recorder.pendingBytes()).isZero();
+        assertThat(paced.patience(second)).isEqualTo(50 * VirtualCluster.MILLISECOND);
+
+        paced.turn();
+        assertThat(paced.patience(second)).isEqualTo(second);
+        while (recorder.pendingBytes() <= 16 << 10) {
+            recorder.step(raft, new Input.Tick(8));
+        }
+        assertThat(wakes).as("many steps without a change").hasValue(2);
     }
 
     @Test

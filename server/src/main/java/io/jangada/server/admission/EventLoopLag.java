@@ -11,6 +11,11 @@ import java.util.concurrent.TimeUnit;
 final class EventLoopLag {
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** The interval after {@link #PUNCTUAL_PROBES} probes in a row that were on time. */
+    private static final long RELAXED_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final int PUNCTUAL_PROBES = 50;
+
     private final List<LagProbe> loops = new ArrayList<>();
 
     private EventLoopLag() {}
@@ -21,7 +26,7 @@ final class EventLoopLag {
         for (EventExecutor each : loops) {
             LagProbe loop = new LagProbe(each);
             lag.loops.add(loop);
-            loop.scheduleNext();
+            loop.scheduleNext(PROBE_INTERVAL_NANOS);
         }
         return lag;
     }
@@ -40,10 +45,30 @@ final class EventLoopLag {
     }
 
     /**
+     * Spaces the probes of one loop, so that they seldom wake a loop that has time to spare. A
+     * probe that is late by more than the short interval restores that interval.
+     */
+    static final class ProbePacing {
+        private int punctualProbes;
+
+        /** Records the lag of a probe, and returns the time until the next one. */
+        long recordProbe(long lagNanos) {
+            punctualProbes =
+                    lagNanos > PROBE_INTERVAL_NANOS
+                            ? 0
+                            : Math.min(punctualProbes + 1, PUNCTUAL_PROBES);
+            return punctualProbes == PUNCTUAL_PROBES
+                    ? RELAXED_INTERVAL_NANOS
+                    : PROBE_INTERVAL_NANOS;
+        }
+    }
+
+    /**
      * The periodic probe of one event loop. Shared by that loop's thread and the sampling thread.
      */
     private static final class LagProbe implements Runnable {
         private final EventExecutor executor;
+        private final ProbePacing pacing = new ProbePacing();
         private long dueNanos;
         private long maxLagNanos;
 
@@ -51,19 +76,21 @@ final class EventLoopLag {
             this.executor = executor;
         }
 
-        private void scheduleNext() {
+        private void scheduleNext(long delayNanos) {
             synchronized (this) {
-                dueNanos = System.nanoTime() + PROBE_INTERVAL_NANOS;
+                dueNanos = System.nanoTime() + delayNanos;
             }
-            Future<?> _ = executor.schedule(this, PROBE_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+            Future<?> _ = executor.schedule(this, delayNanos, TimeUnit.NANOSECONDS);
         }
 
         @Override
         public void run() {
+            long lagNanos;
             synchronized (this) {
-                maxLagNanos = Math.max(maxLagNanos, System.nanoTime() - dueNanos);
+                lagNanos = System.nanoTime() - dueNanos;
+                maxLagNanos = Math.max(maxLagNanos, lagNanos);
             }
-            scheduleNext();
+            scheduleNext(pacing.recordProbe(lagNanos));
         }
 
         synchronized long takeMaxLagNanos(long now) {

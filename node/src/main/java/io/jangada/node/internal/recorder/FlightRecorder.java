@@ -40,6 +40,12 @@ public final class FlightRecorder implements RaftStepper, Part {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int DRAWS_MAX = 16;
 
+    /** The pause between two writes while the member's state changes. */
+    private static final long ACTIVE_PAUSE_NANOS = 50_000_000;
+
+    /** An idle member records less than this in a second. */
+    private static final int IDLE_BYTES_MAX = 16 << 10;
+
     /** Consecutive frames. The flag is set if the first of them starts a new half. */
     private record FrameBuffer(boolean startsHalf, ByteBuffer frames) {}
 
@@ -63,6 +69,12 @@ public final class FlightRecorder implements RaftStepper, Part {
     // Guarded by the lock of this list.
     private final List<FrameBuffer> pending = new ArrayList<>();
     private long pendingBytes;
+
+    /** Whether more than an idle member's heartbeats was recorded since the last paced turn. */
+    private boolean active;
+
+    /** Set while the paced part sleeps for longer than {@link #ACTIVE_PAUSE_NANOS}. */
+    private @Nullable Runnable idleWake;
 
     /**
      * Creates a recorder whose file on {@code disk} has the given size: at least 8192 bytes, or 0
@@ -147,6 +159,7 @@ public final class FlightRecorder implements RaftStepper, Part {
                     drawCount <= DRAWS_MAX, "a step made more than " + DRAWS_MAX + " random draws");
             int size = frameBytes(input.size(), drawCount);
             int hash = OutputHash.of(outputs);
+            Runnable wake = null;
             synchronized (pending) {
                 ByteBuffer frames = reserve(false, size);
                 frames.putInt(size - FlightRecorderFormat.FRAME_HEADER_BYTES).putInt(0);
@@ -155,12 +168,30 @@ public final class FlightRecorder implements RaftStepper, Part {
                     frames.putLong(draws[i]);
                 }
                 input.writeTo(frames);
+                if (!active
+                        && (pendingBytes > Math.min(IDLE_BYTES_MAX, halfBytes / 4)
+                                || changesState(outputs))) {
+                    active = true;
+                    wake = idleWake;
+                }
+            }
+            if (wake != null) {
+                wake.run();
             }
             remainingBytes -= size;
             steps++;
         } catch (RuntimeException failed) {
             disable("an input could not be recorded", failed);
         }
+    }
+
+    private static boolean changesState(List<Output> outputs) {
+        for (Output output : outputs) {
+            if (!(output instanceof Output.Send || output instanceof Output.ReadReady)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int frameBytes(int input, int draws) {
@@ -243,6 +274,32 @@ public final class FlightRecorder implements RaftStepper, Part {
             }
             return !taken.isEmpty();
         }
+    }
+
+    /**
+     * Returns a part that writes every 50 ms while the member's state changes, and otherwise after
+     * its default idle time. The driver calls {@code wake} at the first change after such a pause.
+     */
+    public Part paced(Runnable wake) {
+        return new Part() {
+            private boolean idle;
+
+            @Override
+            public boolean turn() {
+                synchronized (pending) {
+                    idle = !active;
+                    idleWake = idle ? wake : null;
+                    active = false;
+                }
+                boolean unused = FlightRecorder.this.turn();
+                return false; // Another turn at once would write a few records at a time.
+            }
+
+            @Override
+            public long patience(long usualNanos) {
+                return idle ? usualNanos : Math.min(usualNanos, ACTIVE_PAUSE_NANOS);
+            }
+        };
     }
 
     private List<FrameBuffer> take() {

@@ -137,6 +137,11 @@ public final class SnapshotExporter {
         return true;
     }
 
+    /** Whether an export is not ready yet, for example because its copy is rate-limited. */
+    boolean isPreparing() {
+        return export != null && export.manifest == null;
+    }
+
     private boolean copyNextPiece(Export current, long now) throws IOException {
         if (!copyLimiter.refillAndCheck(now)) {
             return false;

@@ -54,6 +54,9 @@ public final class SnapshotWorker implements Part {
     /** Nanoseconds after a peer's last request for a chunk until its download counts as ended. */
     private static final long PEER_DOWNLOAD_TIMEOUT_NANOS = 10_000_000_000L;
 
+    /** How often rate limits, request timeouts and low disk space are checked during such work. */
+    private static final long ACTIVE_POLL_NANOS = 50_000_000L;
+
     private sealed interface Task {}
 
     private record WriteTask(Snapshot snapshot, Bytes members, Image image, boolean checkpoint)
@@ -327,6 +330,17 @@ public final class SnapshotWorker implements Part {
         busy = activeWrite != null || download != null;
         publishNewest();
         return task != null || wrote || downloaded || restored || exported;
+    }
+
+    @Override
+    public long patience(long usualNanos) {
+        boolean active =
+                activeWrite != null
+                        || download != null
+                        || activeRestore != null
+                        || spaceLow
+                        || (exporter != null && exporter.isPreparing());
+        return active ? Math.min(usualNanos, ACTIVE_POLL_NANOS) : usualNanos;
     }
 
     private void publishNewest() {

@@ -192,6 +192,17 @@ final class SnapshotWorkerTest {
     }
 
     @Test
+    void pollsOnlyWhileATransferIsInProgress() {
+        long second = 1_000_000_000;
+        Snapshot snapshot = writer.write(5);
+        assertThat(writer.worker.patience(second)).isEqualTo(second);
+
+        downloader.worker.download(S1, snapshot, List.of());
+        downloader.turn();
+        assertThat(downloader.worker.patience(second)).isEqualTo(50_000_000);
+    }
+
+    @Test
     void writesAndClosesSnapshot() {
         writer.write(5);
 
