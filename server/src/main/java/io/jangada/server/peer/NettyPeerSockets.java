@@ -52,6 +52,11 @@ import javax.net.ssl.SSLException;
 public final class NettyPeerSockets implements PeerSockets {
     private static final boolean EPOLL = Epoll.isAvailable();
 
+    static {
+        // gRPC would otherwise create a second buffer pool, of another kind than Netty's default.
+        System.getProperties().putIfAbsent("io.grpc.netty.useCustomAllocator", "false");
+    }
+
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(
                     EVENT_LOOP_COUNT,
