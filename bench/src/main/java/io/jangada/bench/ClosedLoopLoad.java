@@ -14,8 +14,10 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.TxnRequest;
 
 import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -33,12 +35,13 @@ import java.util.stream.IntStream;
 
 /**
  * Generates closed-loop load for Jangada and etcd alike: each client has one request in flight, and
- * clients share connections. Keys have 24 bytes, and values 256 random bytes.
+ * clients share connections. Keys have 24 bytes, and values are random, usually 256 bytes.
  */
 final class ClosedLoopLoad {
     static final int KEYS = 100_000;
-    private static final int VALUE_BYTES = 256;
+    static final int VALUE_BYTES = 256;
     private static final int VALUES = 4096;
+    private static final int PUTS_PER_TRANSACTION = 100;
     private static final int PAGE = 1000;
     private static final int CLIENTS_PER_CONNECTION = 50;
     private static final long LEASE_SECONDS = 3600;
@@ -64,6 +67,16 @@ final class ClosedLoopLoad {
     /** The result of one measurement. */
     record LoadMeasurement(
             long operations, double seconds, long cpuMicros, long p50Micros, long p99Micros) {
+        /** Summarizes a histogram of latencies in nanoseconds, one for each operation. */
+        static LoadMeasurement of(Histogram latencies, double seconds, long cpuMicros) {
+            return new LoadMeasurement(
+                    latencies.getTotalCount(),
+                    seconds,
+                    cpuMicros,
+                    latencies.getValueAtPercentile(50) / 1000,
+                    latencies.getValueAtPercentile(99) / 1000);
+        }
+
         double rate() {
             return operations / seconds;
         }
@@ -75,7 +88,7 @@ final class ClosedLoopLoad {
 
     private final ProcessCluster cluster;
     private final ByteString[] keys;
-    private final ByteString[] values = new ByteString[VALUES];
+    private final ByteString[] values;
 
     /** The highest revision acknowledged for each key, which the key must have in the end. */
     private final AtomicLongArray acknowledged;
@@ -87,17 +100,49 @@ final class ClosedLoopLoad {
     }
 
     ClosedLoopLoad(ProcessCluster cluster, int keyCount) {
+        this(cluster, keyCount, VALUE_BYTES);
+    }
+
+    ClosedLoopLoad(ProcessCluster cluster, int keyCount, int valueBytes) {
         this.cluster = cluster;
+        this.values = new ByteString[Math.min(VALUES, keyCount)];
         this.keys = new ByteString[keyCount];
         this.acknowledged = new AtomicLongArray(keyCount);
         Random random = new Random(7);
         for (int i = 0; i < keyCount; i++) {
             keys[i] = ByteString.copyFromUtf8("key-%020d".formatted(i));
         }
-        for (int i = 0; i < VALUES; i++) {
-            byte[] value = new byte[VALUE_BYTES];
+        for (int i = 0; i < values.length; i++) {
+            byte[] value = new byte[valueBytes];
             random.nextBytes(value);
             values[i] = ByteString.copyFrom(value);
+        }
+    }
+
+    ProcessCluster cluster() {
+        return cluster;
+    }
+
+    /** Writes every key once, so that both products hold the same data however fast they are. */
+    void fill() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
+        for (int first = 0; first < keys.length; first += PUTS_PER_TRANSACTION) {
+            int end = Math.min(keys.length, first + PUTS_PER_TRANSACTION);
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            for (int i = first; i < end; i++) {
+                puts.addSuccessBuilder()
+                        .getRequestPutBuilder()
+                        .setKey(keys[i])
+                        .setValue(values[i % values.length]);
+            }
+            long revision =
+                    kv.withDeadlineAfter(60, TimeUnit.SECONDS)
+                            .txn(puts.build())
+                            .getHeader()
+                            .getRevision();
+            for (int i = first; i < end; i++) {
+                acknowledged.set(i, revision);
+            }
         }
     }
 
@@ -111,14 +156,10 @@ final class ClosedLoopLoad {
     LoadMeasurement run(
             OperationKind kind, int clients, boolean leaderOnly, double seconds, LongConsumer each)
             throws InterruptedException {
-        List<ManagedChannel> channels = connect(clients, leaderOnly);
         if (kind == OperationKind.WATCH) {
-            try {
-                return new WatchLoad(cluster).run(channels, clients, seconds);
-            } finally {
-                channels.forEach(ManagedChannel::shutdownNow);
-            }
+            return new WatchLoad(cluster).run(clients, seconds).events();
         }
+        List<ManagedChannel> channels = connect(clients, leaderOnly);
         List<Long> leases = kind == OperationKind.RENEW ? grant(clients) : List.of();
         ConcurrentHistogram latencies = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
         LongConsumer record =
@@ -159,28 +200,27 @@ final class ClosedLoopLoad {
                 throw new IllegalStateException(
                         cluster.product.label + " failed an operation: " + failed, failed);
             }
-            return new LoadMeasurement(
-                    latencies.getTotalCount(),
-                    (System.nanoTime() - start) / 1e9,
-                    cluster.cpuMicros() - cpu,
-                    latencies.getValueAtPercentile(50) / 1000,
-                    latencies.getValueAtPercentile(99) / 1000);
+            return LoadMeasurement.of(
+                    latencies, (System.nanoTime() - start) / 1e9, cluster.cpuMicros() - cpu);
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }
     }
 
+    /** Returns the number of connections that spread {@code clients} over {@code members}. */
+    static int connectionCount(int clients, int members) {
+        return Math.max(Math.min(clients, members), clients / CLIENTS_PER_CONNECTION);
+    }
+
+    /** Counts from the leader, so that both products have as many clients on their leader. */
     private List<ManagedChannel> connect(int clients, boolean leaderOnly) {
-        int count =
-                leaderOnly
-                        ? Math.max(1, clients / CLIENTS_PER_CONNECTION)
-                        : Math.max(
-                                Math.min(clients, cluster.size()),
-                                clients / CLIENTS_PER_CONNECTION);
+        int count = connectionCount(clients, leaderOnly ? 1 : cluster.size());
         int leader = cluster.leader();
         List<ManagedChannel> channels = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            channels.add(cluster.connect(leaderOnly ? leader : i % cluster.size()));
+            channels.add(
+                    cluster.connectForLoad(
+                            leaderOnly ? leader : (leader + 1 + i) % cluster.size()));
         }
         return channels;
     }
@@ -238,7 +278,7 @@ final class ClosedLoopLoad {
 
         @Override
         void send() {
-            ByteString value = values[ThreadLocalRandom.current().nextInt(VALUES)];
+            ByteString value = values[ThreadLocalRandom.current().nextInt(values.length)];
             stub.put(PutRequest.newBuilder().setKey(keys[key]).setValue(value).build(), this);
         }
 
@@ -355,6 +395,7 @@ final class ClosedLoopLoad {
                     kv.range(
                             RangeRequest.newBuilder()
                                     .setKey(keys[first])
+                                    .setKeysOnly(true)
                                     .setRangeEnd(
                                             keys[end - 1].concat(ByteString.copyFrom(new byte[1])))
                                     .build());

@@ -29,7 +29,9 @@ final class ClusterBench {
                             kind.label,
                             clients,
                             clients == 1 ? "" : "s",
-                            leaderOnly ? "the leader" : "all members");
+                            leaderOnly
+                                    ? "the leader"
+                                    : clients == 1 ? "a follower" : "all members");
         }
     }
 

@@ -96,8 +96,15 @@ final class FailoverBench {
                         ProcessCluster.start(
                                 ProcessCluster.ServerProduct.JANGADA, directory, flags);
                 ProcessCluster theirs =
-                        ProcessCluster.start(ProcessCluster.ServerProduct.ETCD, directory, flags);
-                RetryingWriters a = new RetryingWriters(ours, clients);
+                        ProcessCluster.start(ProcessCluster.ServerProduct.ETCD, directory, flags)) {
+            return run(ours, theirs);
+        }
+    }
+
+    /** Measures running clusters, which must have this benchmark's election timeout. */
+    FailoverResult run(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        try (RetryingWriters a = new RetryingWriters(ours, clients);
                 RetryingWriters b = new RetryingWriters(theirs, clients)) {
             for (RetryingWriters each : List.of(a, b)) {
                 BenchOutput.progress("warming up " + each.cluster().product.label);

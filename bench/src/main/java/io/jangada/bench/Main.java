@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "jangada bench",
         subcommands = {
+            TargetsCommand.class,
             LibraryCommand.class,
             SnapshotBenchCommand.class,
             OverloadCommand.class,
@@ -41,6 +42,7 @@ import java.util.concurrent.Callable;
             "  jangada bench                              run all rows (25 minutes or more)",
             "  jangada bench --row put,100 --seconds 10   run the rows with these words",
             "  jangada bench --json result.json",
+            "  jangada bench targets                      check every performance target",
             "  jangada bench restart --help               describe another benchmark",
             "  jangada bench micro StepBench"
         })

@@ -1,8 +1,12 @@
 package io.jangada.bench;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Polls for a condition, with a timeout. */
@@ -31,5 +35,29 @@ final class Polling {
             LockSupport.parkNanos(INTERVAL_NANOS);
         }
         throw new IllegalStateException(failureMessage + " within " + timeoutSeconds + " seconds");
+    }
+
+    /**
+     * Waits until a load on {@code product} is {@code done}; throws as soon as it reports a
+     * failure.
+     */
+    static void untilDone(
+            String product,
+            String failureMessage,
+            long timeoutSeconds,
+            AtomicReference<@Nullable String> failure,
+            BooleanSupplier done) {
+        var _ =
+                until(
+                        product + ": " + failureMessage,
+                        timeoutSeconds,
+                        () -> {
+                            boolean isDone = done.getAsBoolean();
+                            String failed = failure.get();
+                            if (failed != null) {
+                                throw new IllegalStateException(product + ": " + failed);
+                            }
+                            return isDone ? Optional.of(true) : Optional.empty();
+                        });
     }
 }

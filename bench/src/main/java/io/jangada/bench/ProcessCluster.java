@@ -2,6 +2,8 @@ package io.jangada.bench;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -16,6 +18,8 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.File;
 import java.io.IOException;
@@ -84,12 +88,16 @@ final class ProcessCluster implements AutoCloseable {
     private static final long READY_SECONDS = 60;
     private static final long LONG_TIMEOUT_SECONDS = 1200;
     private static final int SMALL_WINDOW_BYTES = 1 << 16;
-    private static final ByteString READY = ByteString.copyFromUtf8("ready");
+
+    /** A key that every cluster has. */
+    static final ByteString READY = ByteString.copyFromUtf8("ready");
 
     final ServerProduct product;
     private final int founders;
     private final Path directory;
     private final ResourceLimits limits;
+    private final @Nullable BenchCertificates certificates;
+    private final ChannelCredentials credentials;
     private List<String> flags;
     private final List<Path> dataDirectories = new ArrayList<>();
     private final List<Integer> clientPorts;
@@ -102,8 +110,14 @@ final class ProcessCluster implements AutoCloseable {
             int founders,
             Path directory,
             ResourceLimits limits,
-            List<String> flags)
+            List<String> flags,
+            @Nullable BenchCertificates certificates)
             throws IOException {
+        this.certificates = certificates;
+        this.credentials =
+                certificates == null
+                        ? InsecureChannelCredentials.create()
+                        : certificates.clientCredentials();
         this.product = product;
         this.founders = founders;
         this.directory = directory;
@@ -128,14 +142,28 @@ final class ProcessCluster implements AutoCloseable {
     static ProcessCluster start(
             ServerProduct product, Path directory, ResourceLimits limits, List<String> flags)
             throws IOException {
-        return start(new ProcessCluster(product, MEMBERS, directory, limits, flags));
+        return start(new ProcessCluster(product, MEMBERS, directory, limits, flags, null));
+    }
+
+    /**
+     * Starts {@code members} members, which use TLS for clients and peers if there are
+     * certificates.
+     */
+    static ProcessCluster start(
+            ServerProduct product,
+            Path directory,
+            int members,
+            @Nullable BenchCertificates certificates)
+            throws IOException {
+        List<String> flags = certificates == null ? List.of() : certificates.memberFlags();
+        return start(
+                new ProcessCluster(
+                        product, members, directory, ResourceLimits.NONE, flags, certificates));
     }
 
     /** Starts a cluster of one member of Jangada. */
     static ProcessCluster startSingle(Path directory) throws IOException {
-        return start(
-                new ProcessCluster(
-                        ServerProduct.JANGADA, 1, directory, ResourceLimits.NONE, List.of()));
+        return start(ServerProduct.JANGADA, directory, 1, null);
     }
 
     private static ProcessCluster start(ProcessCluster cluster) throws IOException {
@@ -234,8 +262,8 @@ final class ProcessCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
+    private String url(int port) {
+        return (certificates == null ? "http" : "https") + "://127.0.0.1:" + port;
     }
 
     /** Sends SIGKILL to a member and waits until it has exited. */
@@ -275,6 +303,40 @@ final class ProcessCluster implements AutoCloseable {
         control.get(index).shutdownNow();
         processes.set(index, launch(index));
         control.set(index, channel(clientPorts.get(index)));
+    }
+
+    /**
+     * Stops all members with SIGTERM, starts them together and waits until all serve. Returns the
+     * mean CPU time that a member took until it served a linearizable read, in seconds.
+     */
+    double restartAll() throws IOException {
+        // The leader stops last, so that it has no follower to hand over to.
+        int leader = leader();
+        for (int i = 1; i <= size(); i++) {
+            terminate((leader + i) % size());
+        }
+        for (int i = 0; i < size(); i++) {
+            restart(i);
+        }
+        long nanos = 0;
+        for (int i = 0; i < size(); i++) {
+            awaitServing(i);
+            nanos += ProcessCounters.cpuNanos(processes.get(i).pid());
+        }
+        return nanos / 1e9 / size();
+    }
+
+    /**
+     * Returns whether every member's JVM has mapped an AOT cache. A JVM silently ignores a stale
+     * one.
+     */
+    boolean hasAotCache() throws IOException {
+        for (Process process : processes) {
+            if (!Files.readString(Path.of("/proc/" + process.pid() + "/maps")).contains(".aot\n")) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Waits until every member has a snapshot or a checkpoint and is not writing one. */
@@ -370,8 +432,20 @@ final class ProcessCluster implements AutoCloseable {
                         });
     }
 
-    private static ManagedChannel channel(int port) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+    private ManagedChannel channel(int port) {
+        return channelBuilder(port).build();
+    }
+
+    private NettyChannelBuilder channelBuilder(int port) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port, credentials);
+    }
+
+    /**
+     * Opens one of the {@link LoadChannels} to member {@code index} and waits until it is
+     * connected. The caller shuts it down.
+     */
+    ManagedChannel connectForLoad(int index) {
+        return LoadChannels.connect(channelBuilder(clientPorts.get(index)));
     }
 
     /** Opens a new connection to member {@code index}; the caller shuts it down. */
@@ -384,9 +458,8 @@ final class ProcessCluster implements AutoCloseable {
      * server.
      */
     ManagedChannel connectWithSmallWindow(int index) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", clientPorts.get(index))
+        return channelBuilder(clientPorts.get(index))
                 .initialFlowControlWindow(SMALL_WINDOW_BYTES)
-                .usePlaintext()
                 .build();
     }
 
@@ -469,6 +542,13 @@ final class ProcessCluster implements AutoCloseable {
                         product.label + index + " served no read",
                         LONG_TIMEOUT_SECONDS,
                         () -> {
+                            if (!processes.get(index).isAlive()) {
+                                throw new IllegalStateException(
+                                        product.label
+                                                + index
+                                                + " has exited; see its log in "
+                                                + directory);
+                            }
                             channel.resetConnectBackoff();
                             return read(channel, request);
                         });
@@ -493,11 +573,11 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Returns the total user and system CPU time of the processes so far, in microseconds. */
     long cpuMicros() {
-        long ticks = 0;
+        long nanos = 0;
         for (Process process : processes) {
-            ticks += ProcessCounters.ticks(process.pid());
+            nanos += ProcessCounters.cpuNanos(process.pid());
         }
-        return ticks * 10_000;
+        return nanos / 1000;
     }
 
     /**

@@ -24,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -76,8 +75,38 @@ final class WatchLoad {
         return new Histogram(TimeUnit.MINUTES.toNanos(10), 3);
     }
 
-    /** Runs one measurement, with one stream per connection like etcd's clients. */
-    LoadMeasurement run(List<ManagedChannel> channels, int watchers, double seconds) {
+    /** The events that the watchers received, and the puts that caused them. */
+    record WatchMeasurement(LoadMeasurement events, LoadMeasurement puts) {}
+
+    /**
+     * Runs one measurement. The puts have their own connections and event loop, so that their
+     * latency does not include a wait behind events in the load generator.
+     */
+    WatchMeasurement run(int watchers, double seconds) {
+        List<ManagedChannel> watching = new ArrayList<>();
+        List<ManagedChannel> writing = new ArrayList<>();
+        try {
+            int first = cluster.leader() + 1;
+            for (int i = 0; i < ClosedLoopLoad.connectionCount(watchers, cluster.size()); i++) {
+                watching.add(cluster.connect((first + i) % cluster.size()));
+            }
+            for (int i = 0; i < cluster.size(); i++) {
+                writing.add(cluster.connectForLoad(i));
+            }
+            return run(watching, writing, watchers, seconds);
+        } finally {
+            finished = true;
+            watching.forEach(ManagedChannel::shutdownNow);
+            writing.forEach(ManagedChannel::shutdownNow);
+        }
+    }
+
+    /** Opens one stream per connection, like etcd's clients. */
+    private WatchMeasurement run(
+            List<ManagedChannel> channels,
+            List<ManagedChannel> writing,
+            int watchers,
+            double seconds) {
         List<WatchStreamObserver> observers =
                 channels.stream().map(_ -> new WatchStreamObserver()).toList();
         List<StreamObserver<WatchRequest>> streams = new ArrayList<>();
@@ -102,7 +131,7 @@ final class WatchLoad {
         long start = System.nanoTime();
         int rate = Math.clamp(EVENTS_PER_SECOND / watchers, 1, PUTS_PER_SECOND);
         int puts = (int) Math.ceil(seconds * rate);
-        put(channels, puts, rate, start);
+        put(writing, puts, rate, start);
         await("not all puts got a response", () -> acknowledged.get() + rejected.get() == puts);
         await(
                 "not all events were delivered",
@@ -117,38 +146,20 @@ final class WatchLoad {
                                 putLatencies.getValueAtPercentile(50) / 1000,
                                 putLatencies.getValueAtPercentile(99) / 1000,
                                 rejected.get()));
-        LoadMeasurement measured =
-                new LoadMeasurement(
-                        heard.sum(),
-                        (System.nanoTime() - start) / 1e9,
-                        cluster.cpuMicros() - cpu,
-                        latencies.getValueAtPercentile(50) / 1000,
-                        latencies.getValueAtPercentile(99) / 1000);
-        finished = true;
-        return measured;
+        double elapsed = (System.nanoTime() - start) / 1e9;
+        long cpuMicros = cluster.cpuMicros() - cpu;
+        return new WatchMeasurement(
+                LoadMeasurement.of(latencies, elapsed, cpuMicros),
+                LoadMeasurement.of(putLatencies, elapsed, cpuMicros));
     }
 
     private void await(String failureMessage, BooleanSupplier done) {
-        var _ =
-                Polling.until(
-                        cluster.product.label + ": " + failureMessage,
-                        TIMEOUT_SECONDS,
-                        () -> {
-                            String failed = failure.get();
-                            if (failed != null) {
-                                throw new IllegalStateException(
-                                        cluster.product.label + ": " + failed);
-                            }
-                            return done.getAsBoolean() ? Optional.of(true) : Optional.empty();
-                        });
+        Polling.untilDone(cluster.product.label, failureMessage, TIMEOUT_SECONDS, failure, done);
     }
 
     /** Sends puts at a fixed rate, regardless of responses. */
     private void put(List<ManagedChannel> channels, int puts, int rate, long start) {
-        List<KVGrpc.KVStub> stubs =
-                channels.stream()
-                        .map(each -> KVGrpc.newStub(each).withExecutor(Runnable::run))
-                        .toList();
+        List<KVGrpc.KVStub> stubs = channels.stream().map(KVGrpc::newStub).toList();
         long step = TimeUnit.SECONDS.toNanos(1) / rate;
         for (int i = 0; i < puts; i++) {
             long due = start + i * step;
