@@ -167,7 +167,15 @@ final class FollowerRules {
             state.append(missing == entries.first() ? entries : entries.from(missing), false);
         }
         follower.matchIndex = Math.max(follower.matchIndex, entries.last());
+        long commitBefore = state.commitIndex;
         advanceCommit(Math.min(message.leaderCommit(), entries.last()));
+        if (state.shortcuts && entries.isEmpty() && state.commitIndex > commitBefore) {
+            // The leader awaits no response to the announcement of a commit. If the message was a
+            // probe as well, the next heartbeat response answers it.
+            state.probes.hit("commit-announcement-not-acknowledged");
+            acknowledgeIfAdvanced(follower);
+            return;
+        }
         if (!hasNewEntries) {
             sendAccepted(from, follower);
         } else {

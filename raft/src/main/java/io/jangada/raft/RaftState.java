@@ -16,6 +16,10 @@ import java.util.List;
  * created is durable.
  */
 final class RaftState {
+    // The bits of the encoded flags.
+    private static final int HEARD_FROM_LEADER = 1;
+    private static final int SHORTCUTS = 2;
+
     final ServerId self;
     final Settings settings;
     final Probes probes;
@@ -53,6 +57,12 @@ final class RaftState {
      * because the server may have heard from one just before it restarted.
      */
     boolean heardFromLeader = true;
+
+    /**
+     * Whether the rules of {@link Raft#withShortcuts} apply. It is part of the encoding, so that a
+     * recording is replayed under the rules that produced it.
+     */
+    boolean shortcuts;
 
     /**
      * The leadership transfer in progress, if any. It outlives the leader role until a new leader
@@ -414,7 +424,7 @@ final class RaftState {
         role.encode(to);
         to.writeVarint(commitIndex);
         to.writeVarint(lastApplied);
-        to.writeBoolean(heardFromLeader);
+        to.writeByte((heardFromLeader ? HEARD_FROM_LEADER : 0) | (shortcuts ? SHORTCUTS : 0));
         to.writeOptionalServerId(transfer == null ? null : transfer.target());
         to.writeVarint(transfer == null ? 0 : transfer.ticket());
         to.writeVarint(heldMessages.size());
@@ -442,7 +452,11 @@ final class RaftState {
         state.role = RoleState.decode(from, self, settings, state.quorum.serverCount());
         state.commitIndex = from.readNonNegative();
         state.lastApplied = from.readNonNegative();
-        state.heardFromLeader = from.readBoolean();
+        int flags = from.readByte();
+        CodecReader.require(
+                (flags & ~(HEARD_FROM_LEADER | SHORTCUTS)) == 0, "the state has unknown flags");
+        state.heardFromLeader = (flags & HEARD_FROM_LEADER) != 0;
+        state.shortcuts = (flags & SHORTCUTS) != 0;
         ServerId target = from.readOptionalServerId();
         long ticket = from.readVarint();
         state.transfer = target == null ? null : new PendingTransfer(ticket, target);

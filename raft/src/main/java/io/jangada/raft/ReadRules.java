@@ -76,13 +76,27 @@ final class ReadRules {
     }
 
     /**
-     * Queues a follower's ReadIndex request. If the queue is full the request is dropped, and the
-     * follower retries.
+     * Answers or queues a follower's ReadIndex request. If the queue is full the request is
+     * dropped, and the follower retries.
      */
     void onReadIndex(ServerId from, Leader leader, Message.ReadIndex message) {
-        if (!enqueue(leader, new Requester(from, message.token()))) {
+        Requester requester = new Requester(from, message.token());
+        if (state.shortcuts && state.hasCommittedInTerm() && formsQuorumWith(from)) {
+            state.probes.hit("read-confirmed-by-requester");
+            serve(requester, state.commitIndex);
+        } else if (!enqueue(leader, requester)) {
             state.probes.hit("read-question-dropped");
         }
+    }
+
+    /**
+     * Whether this leader and {@code follower} are a quorum. A request of the current term is sent
+     * after all of its reads arrived, so it proves what a heartbeat response would: that the sender
+     * had voted in no later term by then.
+     */
+    private boolean formsQuorumWith(ServerId follower) {
+        int position = state.quorum.positionOf(follower);
+        return state.quorum.isSatisfied(i -> i == state.position || i == position);
     }
 
     /** Queues a read at the leader, and returns false if the queue is full. */
