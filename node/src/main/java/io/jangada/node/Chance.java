@@ -10,7 +10,7 @@ public interface Chance extends Timeouts {
     /** Returns a random 64-bit value that is never 0. */
     long bits();
 
-    /** Returns an unpredictable source backed by {@link java.security.SecureRandom}. */
+    /** Returns a source whose {@link #bits} come from {@link java.security.SecureRandom}. */
     static Chance system() {
         return new SecureRandomSource();
     }

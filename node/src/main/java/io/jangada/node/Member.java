@@ -41,6 +41,7 @@ import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Start;
 import io.jangada.raft.Status;
+import io.jangada.raft.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 
@@ -131,10 +132,17 @@ public final class Member<R> {
                 stop,
                 wakes,
                 instruments,
-                VersionSupport.DEFAULT);
+                VersionSupport.DEFAULT,
+                false);
     }
 
-    /** Assembles a member that supports and allows the given cluster versions. */
+    /**
+     * Assembles a member that supports and allows the given cluster versions.
+     *
+     * @param shortcuts whether the member follows the rules of {@link Raft#withShortcuts}, and
+     *     replaces a leader early whose connections have closed. {@link Node} passes true, and the
+     *     other constructor false. The members of a cluster may differ in this
+     */
     public Member(
             Config config,
             Opening.Recovered storage,
@@ -145,7 +153,8 @@ public final class Member<R> {
             Stop stop,
             Wakes wakes,
             Instruments instruments,
-            VersionSupport versions) {
+            VersionSupport versions,
+            boolean shortcuts) {
         NodeState state = new NodeState(versions);
         this.config = config;
         this.clock = clock;
@@ -177,12 +186,11 @@ public final class Member<R> {
                         journal.disk(), config.blackBoxBytes(), config.self(), config.core());
         SlowDiskDetector slowDisk =
                 new SlowDiskDetector(chance, config.core().electionTimeoutMin());
+        Timeouts timeouts = flightRecorder.recordDraws(slowDisk);
         Raft raft =
-                new Raft(
-                        start,
-                        config.core(),
-                        flightRecorder.recordDraws(slowDisk),
-                        instruments.probes());
+                shortcuts
+                        ? Raft.withShortcuts(start, config.core(), timeouts, instruments.probes())
+                        : new Raft(start, config.core(), timeouts, instruments.probes());
         RaftStepper recorder = config.blackBoxBytes() == 0 ? RaftStepper.OFF : flightRecorder;
         journal.start(new JournalEvents(), clock::now);
         SnapshotExporter exporter =
@@ -222,6 +230,7 @@ public final class Member<R> {
                         snapshot,
                         LogRebase.endsWithForcedConfiguration(storage.log(), storage.prevTerm()),
                         slowDisk,
+                        shortcuts,
                         stop);
         this.driver = new Driver<>(parts);
         this.metrics = new NodeMetrics(driver, parts, queries);

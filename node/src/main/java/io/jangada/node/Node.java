@@ -262,7 +262,8 @@ public final class Node<R> implements AutoCloseable {
                         stop,
                         new Member.Wakes(driver, apply, snapshot, lane -> raise(disk, lane)),
                         new Member.Instruments(Probes.NONE, events),
-                        versions);
+                        versions,
+                        true);
         member.stopRoutineWakes();
         PartThreads threads = new PartThreads("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->

@@ -19,6 +19,9 @@ public enum ReadMode {
      * clock jumps, as it may in a virtual machine that is suspended or migrated. Followers use
      * {@link #READ_INDEX} instead, and so does a leader that knows of a voter with a shorter
      * election timeout; see {@link Transport#electionTimeoutMillis}.
+     *
+     * <p>Once a member has been asked for such a read, and until it restarts, its followers wait a
+     * whole election timeout before they replace it, even if its connections have closed.
      */
     LEASE
 }

@@ -1,10 +1,16 @@
 package io.jangada.node;
 
 import java.security.SecureRandom;
+import java.util.Random;
 
-/** The production random source, backed by {@link SecureRandom}. */
+/**
+ * The production random source. Identifiers come from {@link SecureRandom}. Timeouts only need to
+ * differ between members, and a follower draws one for each message, so they come from a cheap
+ * generator with a secure seed.
+ */
 final class SecureRandomSource implements Chance {
     private final SecureRandom random = new SecureRandom();
+    private final Random timeouts = new Random(random.nextLong());
 
     @Override
     public long bits() {
@@ -14,6 +20,6 @@ final class SecureRandomSource implements Chance {
 
     @Override
     public long draw(long min, long max) {
-        return random.nextLong(min, max);
+        return timeouts.nextLong(min, max);
     }
 }

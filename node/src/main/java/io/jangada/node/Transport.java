@@ -155,7 +155,8 @@ public interface Transport extends AutoCloseable {
         /**
          * Reports that a connection to {@code peer} broke, so that sent frames, including forwarded
          * proposals, may be lost. Do not call it for the snapshot connection: chunks are requested
-         * again anyway.
+         * again anyway. If {@code peer} is the leader and then misses a heartbeat, the member
+         * starts an election early.
          */
         void lost(ServerId peer);
 

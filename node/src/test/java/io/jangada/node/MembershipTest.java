@@ -102,6 +102,7 @@ class MembershipTest {
         world.join(4);
         change(world.leader(), withFour());
         world.until(() -> world.get(4).member.members().voters().contains(FOUR));
+        world.run(200 * MS); // The other members may receive the promotion later.
         Members now = world.get(4).member.members();
         for (int round = 0; round < 2; round++) {
             world.all().forEach(world::restart);

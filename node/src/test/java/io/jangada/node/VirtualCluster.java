@@ -104,7 +104,8 @@ public final class VirtualCluster {
                             new CollectingStop(fatal, removed),
                             new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
                             Member.Instruments.NONE,
-                            versions.getOrDefault(id, VersionSupport.DEFAULT));
+                            versions.getOrDefault(id, VersionSupport.DEFAULT),
+                            true);
             if (!versions.isEmpty()) {
                 running.values().forEach(this::exchangeVersions);
             }

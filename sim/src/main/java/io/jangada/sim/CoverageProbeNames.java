@@ -70,5 +70,9 @@ final class CoverageProbeNames {
      */
     static final List<String> RAFT_TESTS_ONLY = List.of("snapshot-before-suspect-entries");
 
+    /** Reached only by members that take shortcuts, as in the workload of that name. */
+    static final List<String> SHORTCUTS_ONLY =
+            List.of("commit-announcement-not-acknowledged", "read-confirmed-by-requester");
+
     private CoverageProbeNames() {}
 }

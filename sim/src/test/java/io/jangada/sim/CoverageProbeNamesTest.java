@@ -39,6 +39,7 @@ final class CoverageProbeNamesTest {
         known.addAll(CoverageProbeNames.MALICIOUS_PEER_ONLY);
         known.addAll(CoverageProbeNames.POWER_CUT_ROW_ONLY);
         known.addAll(CoverageProbeNames.RAFT_TESTS_ONLY);
+        known.addAll(CoverageProbeNames.SHORTCUTS_ONLY);
         assertThat(known).containsExactlyInAnyOrderElementsOf(found);
     }
 }

@@ -33,7 +33,9 @@ public enum WorkloadKind {
     /** {@link #DATABASE} on a storage engine, during a rolling upgrade if the seed is even. */
     DURABLE_DATABASE,
     /** {@link #SESSIONS} on a storage engine, during a rolling upgrade if the seed is even. */
-    DURABLE_SESSIONS;
+    DURABLE_SESSIONS,
+    /** {@link #KEY_VALUE} with the protocol's shortcuts; see {@link World#withShortcuts}. */
+    SHORTCUTS;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
@@ -41,6 +43,7 @@ public enum WorkloadKind {
             case KEY_VALUE -> scene.world();
             case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
             case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
+            case SHORTCUTS -> scene.world().withShortcuts();
             case SESSIONS -> sessions(scene);
             case DURABLE -> DurableWorlds.model(scene);
             case DURABLE_DATABASE -> DurableWorlds.database(scene);
@@ -70,7 +73,7 @@ public enum WorkloadKind {
     /** The cases that enough seeds of this workload must reach; none unless it is durable. */
     public Set<DurableCase> durableCases() {
         return switch (this) {
-            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS ->
+            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS, SHORTCUTS ->
                     EnumSet.noneOf(DurableCase.class);
             case DURABLE ->
                     EnumSet.range(
@@ -97,7 +100,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database or durable-sessions"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions or shortcuts"
                                         .formatted(word)));
     }
 

@@ -184,6 +184,7 @@ final class FaultInjector<R> {
                 for (Trouble.Link link : cut.links()) {
                     network.cut(
                             host(link.from()).number, host(link.to()).number, now + cut.length());
+                    world.onCut(host(link.from()), host(link.to()));
                 }
                 yield !cut.links().isEmpty();
             }

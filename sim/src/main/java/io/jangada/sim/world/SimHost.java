@@ -271,7 +271,8 @@ final class SimHost<R> {
                         new StopHandler(),
                         wakes,
                         WitnessObserver.instruments(world, this),
-                        world.versionsAtStart(this));
+                        world.versionsAtStart(this),
+                        world.takesShortcuts(this));
         member = started;
         world.started(this, started, watched);
         agents.add(started.driver());

@@ -110,6 +110,7 @@ public final class World<R> {
     private @Nullable RollingUpgrade upgrade;
     private @Nullable VersionAdvertisements advertisements;
     private @Nullable DiskRollbacks rollbacks;
+    private @Nullable ShortcutEnvironment<R> shortcuts;
     private @Nullable SessionTableCheck sessions;
     private @Nullable DurableMachines<R> durableMachines;
 
@@ -225,6 +226,16 @@ public final class World<R> {
      */
     public World<R> withDiskRollbacks() {
         rollbacks = new DiskRollbacks(this, KeyedRandom.of(seed, "rollbacks", 0));
+        return this;
+    }
+
+    /**
+     * Lets the members take the protocol's shortcuts, as those of a {@link io.jangada.node.Node}
+     * do, and makes crashes and most partitions close connections. In one run of five, one member
+     * takes no shortcuts. Call it before {@link #run}.
+     */
+    public World<R> withShortcuts() {
+        shortcuts = new ShortcutEnvironment<>(this, KeyedRandom.of(seed, "shortcuts", 0));
         return this;
     }
 
@@ -433,6 +444,9 @@ public final class World<R> {
                     }
                     stateCoverage.stepped(host.number, input, raft.status());
                     recoveryCheck.checkWorstPowerCut(host, outputs);
+                    if (input instanceof Input.ElectionElapsed) {
+                        coverage.count("early campaigns"); // A timeout would arrive as a Tick.
+                    }
                     if (input instanceof Input.Compact(long upTo)) {
                         trace(host.id, "compacts its log up to", upTo);
                     }
@@ -486,7 +500,20 @@ public final class World<R> {
         if (advertisements != null) {
             advertisements.onCrash(host);
         }
+        if (shortcuts != null) {
+            shortcuts.onCrash(host);
+        }
         stateCoverage.crashed(host.number);
+    }
+
+    void onCut(SimHost<R> from, SimHost<R> to) {
+        if (shortcuts != null) {
+            shortcuts.onCut(from, to, leaseReadsSafe);
+        }
+    }
+
+    boolean takesShortcuts(SimHost<R> host) {
+        return shortcuts != null && shortcuts.takesShortcuts(host);
     }
 
     MonitoredStateMachine<R> machine(SimHost<R> host) {
@@ -680,7 +707,8 @@ public final class World<R> {
 
         private ReadMode mode() {
             reads++;
-            return leaseReadsSafe && reads % 2 == 0 ? ReadMode.LEASE : ReadMode.READ_INDEX;
+            boolean leases = leaseReadsSafe && (shortcuts == null || shortcuts.clientsUseLeases());
+            return leases && reads % 2 == 0 ? ReadMode.LEASE : ReadMode.READ_INDEX;
         }
 
         private <T> void whenComplete(CompletableFuture<T> answer, Consumer<T> take) {

@@ -75,6 +75,8 @@ public final class Driver<R> implements Part {
     private final ForwardTimeout forwardTimeout;
     private final LagDetector lagDetector;
     private final LeaseReadGuard leaseReadGuard;
+    private final LeaseWaiver leaseWaiver;
+    private final LeaderFailureDetector failureDetector;
     private final AdaptiveProposalLimit proposalLimit;
     private final SnapshotCoordinator<R> snapshots;
     private final SlowDiskDetector slowDisk;
@@ -94,6 +96,9 @@ public final class Driver<R> implements Part {
 
     /** The last log index when the leader changed. A leader's own entries start there. */
     private long termStartIndex;
+
+    /** The time of the current turn, which is later than the arrival of all its events. */
+    private long turnNanos;
 
     private long lastTickNanos;
     private @Nullable ServerId leader;
@@ -147,6 +152,9 @@ public final class Driver<R> implements Part {
         this.lagDetector = new LagDetector(config.core().electionTimeoutMin());
         this.leaseReadGuard =
                 new LeaseReadGuard(config.core(), dependencies.transport()::electionTimeoutMillis);
+        this.leaseWaiver = new LeaseWaiver(dependencies.shortcuts());
+        this.failureDetector =
+                new LeaderFailureDetector(config, dependencies.shortcuts(), clock.now());
         this.proposalLimit =
                 new AdaptiveProposalLimit(
                         config.proposalsMax(),
@@ -205,6 +213,7 @@ public final class Driver<R> implements Part {
      * The driver's collaborators and initial state.
      *
      * @param forced see {@link LogRebase#endsWithForcedConfiguration}
+     * @param shortcuts whether to replace a failed leader early; see {@link LeaderFailureDetector}
      */
     public record Dependencies<R>(
             Config config,
@@ -225,6 +234,7 @@ public final class Driver<R> implements Part {
             Snapshot snapshot,
             boolean forced,
             SlowDiskDetector slowDisk,
+            boolean shortcuts,
             Stop stop) {}
 
     @Override
@@ -271,7 +281,9 @@ public final class Driver<R> implements Part {
     }
 
     private long untilElection(long now) {
-        return holdsElectionTimer() ? Long.MAX_VALUE : raft.untilElection(now);
+        return holdsElectionTimer()
+                ? Long.MAX_VALUE
+                : Math.min(raft.untilElection(now), failureDetector.nanosUntilDue(now));
     }
 
     private boolean holdsElectionTimer() {
@@ -288,6 +300,7 @@ public final class Driver<R> implements Part {
         // Read the clock after draining. Otherwise a message could be dated before it was sent, and
         // a member that paused in between could elect a new leader during the old leader's lease.
         long now = clock.now();
+        turnNanos = now;
         boolean ticked = now - lastTickNanos >= config.tick() || untilElection(now) <= 0;
         if (ticked) {
             forwarder.unblock();
@@ -308,6 +321,10 @@ public final class Driver<R> implements Part {
         }
         if (stopped) {
             return false;
+        }
+        if (ticked && !holdsElectionTimer()) {
+            boolean mayCampaign = readmission.mayVote() && !slowDisk.isSlow() && !isDiskFull();
+            failureDetector.poll(now, mayCampaign, this::step);
         }
         if (ticked
                 && forwardTimeout.checkExpired(
@@ -405,10 +422,14 @@ public final class Driver<R> implements Part {
     }
 
     private void requestRead(long ticket, ReadMode mode) {
+        if (mode == ReadMode.LEASE) {
+            leaseWaiver.onLeaseRead(ticket);
+        }
         boolean lease =
                 mode == ReadMode.LEASE
                         && isLeader()
-                        && leaseReadGuard.checkLeaseSafe(raft.members());
+                        && leaseReadGuard.checkLeaseSafe(raft.members())
+                        && leaseWaiver.isLeaseUsable();
         if (lease) {
             // The lease must be valid at a time after the read arrived, however long this turn
             // took.
@@ -448,6 +469,7 @@ public final class Driver<R> implements Part {
             case DriverInbox.ConnectionLost(var peer) -> {
                 if (peer.equals(leader)) {
                     forwarder.resendAll();
+                    failureDetector.onConnectionClosed(peer, members, turnNanos);
                 }
                 versionRaiser.onConnectionChanged(peer);
                 sender.discardQueued(peer);
@@ -513,8 +535,9 @@ public final class Driver<R> implements Part {
             step(new Input.Lost(received.from()));
         }
         if (screenMessage(received.from(), frame.message(), frame.payloads())) {
-            versionRaiser.onReceived(received.from(), frame.message());
-            Message message = readmission.sanitize(frame.message());
+            Message message = readmission.sanitize(LeaseWaiver.removeFrom(frame.message()));
+            versionRaiser.onReceived(received.from(), message);
+            failureDetector.onReceived(received.from(), message, turnNanos);
             step(new Input.Receive(received.from(), message), frame.payloads());
         }
     }
@@ -601,8 +624,10 @@ public final class Driver<R> implements Part {
                 commitDispatcher.commit(index);
                 latencies.onCommitted(index, raft);
             }
-            case Output.ReadReady(var ticket, var readIndex) ->
-                    readDispatcher.onReadReady(ticket, readIndex);
+            case Output.ReadReady(var ticket, var readIndex) -> {
+                leaseWaiver.onReadConfirmed(ticket);
+                readDispatcher.onReadReady(ticket, readIndex);
+            }
             case Output.Refuse(var ticket, var why) -> {
                 forwarder.onRejected(why);
                 readDispatcher.onRejected(ticket);
@@ -673,7 +698,7 @@ public final class Driver<R> implements Part {
             }
             default -> {
                 if (readmission.allows(message)) {
-                    sender.send(to, message, List.of());
+                    sender.send(to, leaseWaiver.addTo(message), List.of());
                 }
             }
         }
@@ -686,6 +711,7 @@ public final class Driver<R> implements Part {
     private void onLeaderChanged(@Nullable ServerId newLeader) {
         leader = newLeader;
         termStartIndex = raft.status().lastLogIndex();
+        failureDetector.reset();
         latencies.onLeaderChanged();
         versionRaiser.onLeaderChanged();
         sessionExpirer.restartTimers();
