@@ -475,6 +475,8 @@ final class ProcessCluster implements AutoCloseable {
     private void awaitReady() {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
         while (true) {
+            // After a slow start, gRPC would otherwise wait many seconds before it connects again.
+            control.forEach(ManagedChannel::resetConnectBackoff);
             try {
                 KVGrpc.newBlockingStub(control.getFirst())
                         .withDeadlineAfter(2, TimeUnit.SECONDS)
@@ -484,7 +486,7 @@ final class ProcessCluster implements AutoCloseable {
             } catch (StatusRuntimeException | IllegalStateException notYet) {
                 if (System.nanoTime() > end) {
                     throw new IllegalStateException(
-                            product.label + " accepted no write within a minute; see its logs",
+                            product.label + " accepted no write within a minute (" + notYet.getMessage() + "); see its logs",
                             notYet);
                 }
                 pause();
