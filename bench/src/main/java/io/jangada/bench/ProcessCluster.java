@@ -486,7 +486,10 @@ final class ProcessCluster implements AutoCloseable {
             } catch (StatusRuntimeException | IllegalStateException notYet) {
                 if (System.nanoTime() > end) {
                     throw new IllegalStateException(
-                            product.label + " accepted no write within a minute (" + notYet.getMessage() + "); see its logs",
+                            product.label
+                                    + " accepted no write within a minute ("
+                                    + notYet.getMessage()
+                                    + "); see its logs",
                             notYet);
                 }
                 pause();
