@@ -44,7 +44,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <armeria.version>1.36.0</armeria.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -52,7 +51,6 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <gson.version>2.13.2</gson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <jackson.version>2.21.10</jackson.version>
     <grpc.version>1.86.0</grpc.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jdk.range>[25,26)</jdk.range>
@@ -118,15 +116,6 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
-      <dependency>
-        <groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId><version>${armeria.version}</version>
-        <!-- Brotli needs native code, and Jangada does not offer that compression. -->
-        <exclusions><exclusion><groupId>com.aayushatharva.brotli4j</groupId><artifactId>*</artifactId></exclusion></exclusions>
-      </dependency>
-      <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc</artifactId><version>${armeria.version}</version></dependency>
-      <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc-protocol</artifactId><version>${armeria.version}</version></dependency>
-      <!-- Armeria's transitive dependencies, pinned to avoid the known defects of the versions that it requests. -->
-      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>

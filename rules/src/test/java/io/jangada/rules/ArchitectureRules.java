@@ -245,22 +245,6 @@ final class ArchitectureRules {
     }
 
     /**
-     * Before version 1.43, Armeria lets requests bypass path decorators and the paths of its CORS
-     * service.
-     */
-    static ArchRule noDecoratedPaths() {
-        return rule(
-                "not base access control on request paths",
-                new ForbiddenAccess("decorates some paths", ArchitectureRules::decoratesPaths),
-                new ForbiddenDependency(
-                        "has known vulnerabilities",
-                        type ->
-                                type.getPackageName().equals("com.linecorp.armeria.server.cors")
-                                        || type.getPackageName()
-                                                .equals("com.linecorp.armeria.server.file")));
-    }
-
-    /**
      * Packages form no cycles, except that a module's root package may wire its own internal
      * packages, and {@code Main} may start the command line. Both use the API in the root package.
      */
@@ -348,16 +332,6 @@ final class ArchitectureRules {
                 || target.endsWith(".parallelStream")
                 || THREAD_STARTERS.contains(target)
                 || POOLS.contains(access.getTargetOwner().getName());
-    }
-
-    private static boolean decoratesPaths(JavaAccess<?> access) {
-        return switch (name(access)) {
-            case "com.linecorp.armeria.server.ServerBuilder.decorator" -> parameters(access) > 1;
-            case "com.linecorp.armeria.server.ServerBuilder.decoratorUnder",
-                    "com.linecorp.armeria.server.ServerBuilder.routeDecorator" ->
-                    true;
-            default -> false;
-        };
     }
 
     private static String name(JavaAccess<?> access) {

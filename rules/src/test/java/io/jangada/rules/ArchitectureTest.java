@@ -8,7 +8,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 
-import io.jangada.rules.bad.Decorating;
 import io.jangada.rules.bad.Deserializing;
 import io.jangada.rules.bad.Foreign;
 import io.jangada.rules.bad.Halting;
@@ -194,12 +193,6 @@ final class ArchitectureTest {
     void nothingReadsSerializedObjects() {
         ArchitectureRules.noJavaSerialization().check(ProjectModule.everything());
         assertEveryMethodIsReported(ArchitectureRules.noJavaSerialization(), Deserializing.class);
-    }
-
-    @Test
-    void accessControlDoesNotDependOnPaths() {
-        ArchitectureRules.noDecoratedPaths().check(ProjectModule.SERVER.classes());
-        assertEveryMethodIsReported(ArchitectureRules.noDecoratedPaths(), Decorating.class);
     }
 
     @Test

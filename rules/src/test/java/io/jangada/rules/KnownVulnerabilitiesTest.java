@@ -43,7 +43,7 @@ final class KnownVulnerabilitiesTest {
             }
         }
         assertThat(jars)
-                .hasSizeGreaterThan(50)
+                .hasSizeGreaterThan(40)
                 .anyMatch(jar -> jar.startsWith("netty-codec-http2"));
         assertThat(jars.stream().flatMap(KnownVulnerabilitiesTest::vulnerabilities)).isEmpty();
     }

@@ -42,8 +42,6 @@ public final class Main {
 
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
-    private static final String EVENT_LOOPS = "com.linecorp.armeria.numCommonWorkers";
-
     /** The system properties for the number of buffer pools in Netty. */
     private static final List<String> ARENAS =
             List.of("io.netty.allocator.numDirectArenas", "io.netty.allocator.numHeapArenas");
@@ -59,10 +57,7 @@ public final class Main {
     public static void main(String[] arguments) throws InterruptedException {
         // Leak detection costs two stack traces per hundred buffers, so it is opt-in.
         System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
-        // Event loops never block. Armeria's default of two per core doubles the wake-ups per
-        // batch.
         int cores = Runtime.getRuntime().availableProcessors();
-        System.getProperties().putIfAbsent(EVENT_LOOPS, Integer.toString(cores));
         // Each pool keeps up to 4 MiB for good, and Netty's default grows with the cores.
         long arenas =
                 Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_ARENA, 1, 2 * cores);

@@ -1,7 +1,7 @@
 /**
  * The server process. Start at {@link io.jangada.server.Main}, then read {@code
  * config.ServerConfig} (the settings), {@code member.MemberServer} (the order of start and
- * shutdown) and {@code http.ClientFrontend} (the client ports).
+ * shutdown) and {@code frontend.ClientFrontend} (the client ports).
  *
  * <ul>
  *   <li>{@link io.jangada.server.cli}: the commands, including the offline tools
@@ -9,9 +9,9 @@
  *   <li>{@link io.jangada.server.member}: wires, starts and stops one member
  *   <li>{@link io.jangada.server.datadir} and {@link io.jangada.server.backup}: the data directory
  *       and backup files
- *   <li>{@link io.jangada.server.http}: the client ports
+ *   <li>{@link io.jangada.server.frontend} and {@link io.jangada.server.http}: the client ports
  *   <li>{@link io.jangada.server.admission}: overload protection
- *   <li>{@link io.jangada.server.direct}: the fast path for small key-value calls
+ *   <li>{@link io.jangada.server.grpc}: gRPC on those ports
  *   <li>{@link io.jangada.server.gateway}: the JSON gateway
  *   <li>{@link io.jangada.server.etcd}: the etcd v3 services
  *   <li>{@link io.jangada.server.monitor}, {@link io.jangada.server.metrics} and {@link

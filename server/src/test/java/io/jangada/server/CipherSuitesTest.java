@@ -45,7 +45,7 @@ final class CipherSuitesTest {
         assertThat(warnings).last().asString().endsWith("clients need TLS 1.3");
     }
 
-    /** HTTP/2 discourages the CBC suites, and Armeria refuses them unless it is configured. */
+    /** HTTP/2 discourages the CBC suites, but etcd serves them if they are listed. */
     @ParameterizedTest
     @ValueSource(strings = {DISABLED, "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA," + ENABLED})
     void memberServesTls12With(String suites) throws Exception {

@@ -3,7 +3,6 @@ package io.jangada.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import com.linecorp.armeria.server.Server;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -12,8 +11,7 @@ import io.grpc.stub.ServerCalls;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.server.admission.RequestMemoryLimit;
-import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.http.HttpServer;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -263,14 +261,8 @@ final class GatewayTest {
                                     out.onCompleted();
                                 }))
                         .build();
-        try (Server server =
-                Server.builder()
-                        .service(
-                                "prefix:/v3/",
-                                new JsonGateway(List.of(service), 1000, RequestMemoryLimit.none()))
-                        .build()) {
-            server.start().join();
-            URI at = URI.create("http://127.0.0.1:" + server.activeLocalPort() + "/v3/kv/range");
+        try (HttpServer server = TestHttpServer.start(service)) {
+            URI at = URI.create("http://127.0.0.1:" + TestHttpServer.port(server) + "/v3/kv/range");
             HttpResponse<String> response = send(HttpRequest.newBuilder(at), "{}");
             assertThat(response.statusCode()).isEqualTo(429);
             assertThat(response.body()).contains("too little memory for a response of this size");

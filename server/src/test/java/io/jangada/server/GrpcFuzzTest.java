@@ -155,7 +155,7 @@ final class GrpcFuzzTest {
         assertThatThrownBy(() -> putOf64MiB("identity"))
                 .hasMessageMatching(
                         "RESOURCE_EXHAUSTED: grpc: received message larger than max"
-                                + " \\([89]\\d{6} vs. 2097152\\)");
+                                + " \\(67108864 vs. 2097152\\)");
     }
 
     /** The request is 64 KiB of gzip that expands to a put of 64 MiB. */

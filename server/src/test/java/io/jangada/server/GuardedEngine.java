@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
-import com.linecorp.armeria.common.NonBlocking;
-
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.server.http.EventLoops;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -124,7 +123,7 @@ final class GuardedEngine implements AutoCloseable {
             if (cold) {
                 throw new NotCachedException();
             }
-        } else if (thread instanceof NonBlocking) {
+        } else if (thread.getName().startsWith(EventLoops.THREAD_NAME)) {
             IllegalStateException violation = new IllegalStateException("disk read on " + thread);
             violations.add(violation);
             throw violation;

@@ -17,7 +17,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.http.CorsPolicy;
+import io.jangada.server.frontend.CorsPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,10 +158,6 @@ final class HttpFrontendTest {
         }
     }
 
-    /**
-     * Watch responses pass through a decorator that regroups them; it must leave an HTTP error
-     * intact.
-     */
     @Test
     void nonGrpcRequestGetsTheSameErrorAtEveryMethod() throws Exception {
         try (TestMember member = TestMember.start(directory)) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.common.CommonPools;
 
 import io.grpc.Channel;
 import io.jangada.api.etcdserverpb.Compare;
@@ -23,6 +22,7 @@ import io.jangada.client.Operation;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.kv.Span;
+import io.jangada.server.http.EventLoops;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -99,7 +99,7 @@ final class KvOnDiskTest {
     void guardNoticesAReadOnAnEventLoop(@TempDir Path other) throws Exception {
         try (TestMember unguarded = TestMember.start(other)) {
             GuardedEngine guard = new GuardedEngine(unguarded);
-            CommonPools.workerGroup()
+            EventLoops.connections()
                     .submit(() ->
                             unguarded.replica().store().range(io.jangada.kv.Range.of(Span.ALL)))
                     .await();

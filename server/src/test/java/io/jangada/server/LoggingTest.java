@@ -66,7 +66,7 @@ final class LoggingTest {
     void omitsTlsErrorsCausedByClients() throws Exception {
         Path file = folder.resolve("member.log");
         set("--log-outputs=" + file);
-        Logger library = LoggerFactory.getLogger("com.linecorp.armeria.server.HttpServerHandler");
+        Logger library = LoggerFactory.getLogger("io.netty.channel.DefaultChannelPipeline");
         library.warn("from a client", new DecoderException(new SSLException("not allowed")));
         library.warn("our own fault", new DecoderException(new IllegalStateException("why")));
         Logging.flush();

@@ -236,7 +236,6 @@ final class SessionServiceTest {
                         Rejection.ofAttempt("INVALID_ARGUMENT: etcdserver: key is not provided"));
     }
 
-    /** Armeria serves the first call of a connection, and the fast path the second. */
     @Test
     void largeResponseIsUnavailableToARetryOnBothPaths() throws Exception {
         start();

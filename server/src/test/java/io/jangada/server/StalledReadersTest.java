@@ -119,9 +119,6 @@ final class StalledReadersTest {
         return scrape.value(MEMORY);
     }
 
-    /**
-     * The first call of the connection goes through Armeria, and the second takes the fast path.
-     */
     @Test
     void stalledClientsLoseTheirMemoryToAClientThatReads() throws Exception {
         try (RawHttp2Client connection = new RawHttp2Client(member.address());

@@ -3,7 +3,6 @@ package io.jangada.server.admission;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 
@@ -30,25 +29,13 @@ public final class AcceptThrottle extends ChannelInboundHandlerAdapter {
      */
     static final long SETUP_TIMEOUT_MILLIS = 50;
 
-    private static final AttributeKey<Boolean> INSTALLED =
-            AttributeKey.valueOf(AcceptThrottle.class, "on");
-
     private int pendingSetups;
-
-    private AcceptThrottle() {}
-
-    /** Throttles {@code acceptor} from now on. Idempotent, and may be called on any thread. */
-    public static void install(Channel acceptor) {
-        if (acceptor.attr(INSTALLED).setIfAbsent(true) == null) {
-            acceptor.pipeline().addFirst(new AcceptThrottle());
-        }
-    }
 
     @Override
     public void channelRead(ChannelHandlerContext acceptor, Object message) {
         Channel connection = (Channel) message;
         acceptor.fireChannelRead(connection);
-        if (!connection.isOpen()) { // rejected by the connection limit, so it has no event loop
+        if (!connection.isOpen()) { // its registration has failed, so it has no event loop
             return;
         }
         Promise<Boolean> setUp = acceptor.executor().newPromise();

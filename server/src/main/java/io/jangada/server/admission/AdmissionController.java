@@ -1,26 +1,10 @@
 package io.jangada.server.admission;
 
-import com.google.protobuf.MessageLite;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.common.RpcRequest;
-import com.linecorp.armeria.common.logging.RequestLog;
-import com.linecorp.armeria.common.logging.RequestLogProperty;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.ServiceRequestContext;
-
-import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -53,21 +37,45 @@ public final class AdmissionController implements AutoCloseable {
     private static final long UPDATE_INTERVAL_MILLIS = 100;
 
     private final BooleanSupplier writesRejected;
-    private final ResponseHeaders rejection;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final LongAdder rejected = new LongAdder();
     private final ConcurrencyLimit limit = new ConcurrencyLimit();
     private volatile int currentLimit = ConcurrencyLimit.MAX;
-    private @Nullable ScheduledExecutorService limitUpdater;
+    private volatile @Nullable LagSampler sampler;
+
+    /** An admitted call, which counts as in flight until it is released. Not thread-safe. */
+    public final class Permit {
+        /** Zero if the call is not counted. */
+        private long bytes;
+
+        private Permit(long bytes) {
+            this.bytes = bytes;
+        }
+
+        /** Counts the size of the request, which is unknown when the call is admitted. */
+        public void setRequestBytes(int requestBytes) {
+            if (bytes > 0 && requestBytes > bytes) {
+                bytesInFlight.addAndGet(requestBytes - bytes);
+                bytes = requestBytes;
+            }
+        }
+
+        /** Idempotent. */
+        public void release() {
+            if (bytes > 0) {
+                inFlight.decrementAndGet();
+                bytesInFlight.addAndGet(-bytes);
+                bytes = 0;
+            }
+        }
+    }
 
     /**
      * @param writesRejected whether a write would be rejected anyway after its request was parsed
-     * @param rejection the response to a rejected call
      */
-    public AdmissionController(BooleanSupplier writesRejected, ResponseHeaders rejection) {
+    public AdmissionController(BooleanSupplier writesRejected) {
         this.writesRejected = writesRejected;
-        this.rejection = rejection;
     }
 
     /**
@@ -75,103 +83,41 @@ public final class AdmissionController implements AutoCloseable {
      * maximum.
      */
     public void monitor(Iterable<EventExecutor> loops) {
-        EventLoopLag lag = EventLoopLag.of(loops);
-        limitUpdater =
-                Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().name("jangada-admission").daemon().factory());
-        Future<?> _ =
-                limitUpdater.scheduleWithFixedDelay(
-                        () -> updateLimit(lag.takeMaxLagNanos()),
-                        UPDATE_INTERVAL_MILLIS,
-                        UPDATE_INTERVAL_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        sampler = new LagSampler(loops, UPDATE_INTERVAL_MILLIS, this::updateLimit);
     }
 
-    void updateLimit(long lagNanos) {
+    /** Returns whether the limit is below its maximum, so that it needs further samples. */
+    boolean updateLimit(long lagNanos) {
         currentLimit = limit.update(lagNanos, inFlight.get());
-    }
-
-    /** Returns {@code delegate} with admission control in front of it. */
-    public HttpService decorate(HttpService delegate) {
-        return delegate.decorate(this::admit);
-    }
-
-    private HttpResponse admit(
-            HttpService delegate, ServiceRequestContext call, HttpRequest request)
-            throws Exception {
-        String method = call.path();
-        if (!LIMITED_METHODS.contains(method)) {
-            return delegate.serve(call, request);
-        }
-        RequestLog log = call.log().partial();
-        if (checkAndCountRejection(method)) {
-            Channel connection = log.channel();
-            if (connection != null) { // reject this connection's next calls more cheaply
-                EarlyRejectionListener.install(connection, this::checkAndCountRejection, rejection);
-            }
-            return HttpResponse.of(rejection);
-        }
-        HttpResponse response = delegate.serve(call, request);
-        Runnable release = acquire(requestBytes(log));
-        // A call counts only until its response starts, so that a slow reader does not block other
-        // clients.
-        CompletableFuture<?> _ =
-                log.whenAvailable(RequestLogProperty.RESPONSE_HEADERS).thenRun(release);
-        return response;
+        return currentLimit < ConcurrencyLimit.MAX;
     }
 
     /**
-     * Admits a call that bypasses {@link #decorate}, if there is room.
+     * Admits a call, or counts its rejection and returns null.
      *
-     * @return a callback to run once when the call has its response, or null if the call must take
-     *     the path through {@link #decorate}
+     * @param method the path of the gRPC method
      */
-    public @Nullable Runnable tryAdmit(String method, int requestBytes) {
+    public @Nullable Permit tryAdmit(String method) {
         if (!LIMITED_METHODS.contains(method)) {
-            return () -> {};
+            return new Permit(0);
         }
-        return shouldReject(method) ? null : acquire(requestBytes);
-    }
-
-    /**
-     * Returns 0 if the request is not parsed yet. Armeria's request log has the length only after
-     * the event loop's current iteration.
-     */
-    private static int requestBytes(RequestLog log) {
-        return log.isAvailable(RequestLogProperty.REQUEST_CONTENT)
-                        && log.requestContent() instanceof RpcRequest request
-                        && request.params().size() == 1
-                        && request.params().getFirst() instanceof MessageLite message
-                ? message.getSerializedSize()
-                : 0;
-    }
-
-    /** Counts a call as in flight until the returned callback runs. */
-    private Runnable acquire(int requestBytes) {
-        long bytes = Math.max(SMALL_BYTES, requestBytes);
-        inFlight.incrementAndGet();
-        bytesInFlight.addAndGet(bytes);
-        return () -> {
-            inFlight.decrementAndGet();
-            bytesInFlight.addAndGet(-bytes);
-        };
-    }
-
-    /** Returns whether a call of {@code method} is rejected now, and counts the rejection. */
-    private boolean checkAndCountRejection(String method) {
-        boolean reject = shouldReject(method);
-        if (reject) {
+        if (shouldReject(method)) {
             rejected.increment();
+            return null;
         }
-        return reject;
+        LagSampler lag = sampler;
+        if (lag != null) {
+            lag.markBusy();
+        }
+        inFlight.incrementAndGet();
+        bytesInFlight.addAndGet(SMALL_BYTES);
+        return new Permit(SMALL_BYTES);
     }
 
     private boolean shouldReject(String method) {
         boolean full =
                 inFlight.get() >= currentLimit && bytesInFlight.get() >= SMALL_CALLS * SMALL_BYTES;
-        return full
-                ? LIMITED_METHODS.contains(method)
-                : WRITE_METHODS.contains(method) && writesRejected.getAsBoolean();
+        return full || (WRITE_METHODS.contains(method) && writesRejected.getAsBoolean());
     }
 
     int inFlight() {
@@ -190,8 +136,9 @@ public final class AdmissionController implements AutoCloseable {
 
     @Override
     public void close() {
-        if (limitUpdater != null) {
-            limitUpdater.shutdownNow();
+        LagSampler lag = sampler;
+        if (lag != null) {
+            lag.close();
         }
     }
 }

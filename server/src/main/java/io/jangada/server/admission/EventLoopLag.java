@@ -8,25 +8,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Measures how late event loops run their scheduled tasks. */
-final class EventLoopLag {
+final class EventLoopLag implements AutoCloseable {
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /** The interval after {@link #PUNCTUAL_PROBES} probes in a row that were on time. */
-    private static final long RELAXED_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-    private static final int PUNCTUAL_PROBES = 50;
 
     private final List<LagProbe> loops = new ArrayList<>();
 
     private EventLoopLag() {}
 
-    /** Starts to measure {@code loops}, until they are shut down. */
+    /** Starts to measure {@code loops}, until the result is closed. */
     static EventLoopLag of(Iterable<EventExecutor> loops) {
         EventLoopLag lag = new EventLoopLag();
         for (EventExecutor each : loops) {
             LagProbe loop = new LagProbe(each);
             lag.loops.add(loop);
-            loop.scheduleNext(PROBE_INTERVAL_NANOS);
+            loop.scheduleNext();
         }
         return lag;
     }
@@ -44,23 +39,15 @@ final class EventLoopLag {
         return maxLagNanos;
     }
 
-    /**
-     * Spaces the probes of one loop, so that they seldom wake a loop that has time to spare. A
-     * probe that is late by more than the short interval restores that interval.
-     */
-    static final class ProbePacing {
-        private int punctualProbes;
+    /** Returns whether a loop is behind with its probe, and so may have unread calls. */
+    boolean isLate() {
+        long now = System.nanoTime();
+        return loops.stream().anyMatch(loop -> loop.isLate(now));
+    }
 
-        /** Records the lag of a probe, and returns the time until the next one. */
-        long recordProbe(long lagNanos) {
-            punctualProbes =
-                    lagNanos > PROBE_INTERVAL_NANOS
-                            ? 0
-                            : Math.min(punctualProbes + 1, PUNCTUAL_PROBES);
-            return punctualProbes == PUNCTUAL_PROBES
-                    ? RELAXED_INTERVAL_NANOS
-                    : PROBE_INTERVAL_NANOS;
-        }
+    @Override
+    public void close() {
+        loops.forEach(loop -> loop.stopped = true);
     }
 
     /**
@@ -68,7 +55,7 @@ final class EventLoopLag {
      */
     private static final class LagProbe implements Runnable {
         private final EventExecutor executor;
-        private final ProbePacing pacing = new ProbePacing();
+        private volatile boolean stopped;
         private long dueNanos;
         private long maxLagNanos;
 
@@ -76,21 +63,25 @@ final class EventLoopLag {
             this.executor = executor;
         }
 
-        private void scheduleNext(long delayNanos) {
+        private void scheduleNext() {
             synchronized (this) {
-                dueNanos = System.nanoTime() + delayNanos;
+                dueNanos = System.nanoTime() + PROBE_INTERVAL_NANOS;
             }
-            Future<?> _ = executor.schedule(this, delayNanos, TimeUnit.NANOSECONDS);
+            Future<?> _ = executor.schedule(this, PROBE_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
         }
 
         @Override
         public void run() {
-            long lagNanos;
             synchronized (this) {
-                lagNanos = System.nanoTime() - dueNanos;
-                maxLagNanos = Math.max(maxLagNanos, lagNanos);
+                maxLagNanos = Math.max(maxLagNanos, System.nanoTime() - dueNanos);
             }
-            scheduleNext(pacing.recordProbe(lagNanos));
+            if (!stopped) {
+                scheduleNext();
+            }
+        }
+
+        synchronized boolean isLate(long now) {
+            return now - dueNanos > PROBE_INTERVAL_NANOS;
         }
 
         synchronized long takeMaxLagNanos(long now) {

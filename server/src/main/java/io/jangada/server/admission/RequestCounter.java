@@ -1,90 +1,68 @@
 package io.jangada.server.admission;
 
-import com.linecorp.armeria.common.HttpData;
-import com.linecorp.armeria.common.HttpObject;
-import com.linecorp.armeria.common.HttpRequestWriter;
-
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Subscriber;
-import org.reactivestreams.Subscription;
 
-import java.util.Objects;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * Counts a request's bytes as they arrive, and passes them on. Subscribed without pooled objects,
- * it receives copies on the heap: a pooled frame would keep its whole socket buffer, which no limit
- * counts. It holds back the end of the request, without which the call does not start, until the
- * request has its turn. Owned by the call's event loop.
+ * Counts the bytes of one gRPC request as they arrive, and makes the complete request wait for its
+ * turn. A small request never touches the shared limit. Owned by the call's event loop.
  */
-final class RequestCounter implements Subscriber<HttpObject> {
+public final class RequestCounter {
     /** How long a complete request waits for its turn. */
     private static final long WAIT_SECONDS_MAX = 5;
 
-    private final RequestMemoryLimit.Reservation reservation;
-    private final HttpRequestWriter target;
-    private final RuntimeException rejection;
+    private final RequestMemoryLimit limit;
     private final ScheduledExecutorService eventLoop;
-    private @Nullable Subscription source;
+    private int uncountedBytes;
+    private RequestMemoryLimit.@Nullable Reservation reservation;
     private @Nullable Future<?> waitTimer;
 
-    RequestCounter(
-            RequestMemoryLimit.Reservation reservation,
-            HttpRequestWriter target,
-            RuntimeException rejection,
-            ScheduledExecutorService eventLoop) {
+    public RequestCounter(RequestMemoryLimit limit, ScheduledExecutorService eventLoop) {
+        this.limit = limit;
         this.eventLoop = eventLoop;
-        this.reservation = reservation;
-        this.target = target;
-        this.rejection = rejection;
     }
 
-    @Override
-    public void onSubscribe(Subscription subscription) {
-        source = subscription;
-        subscription.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(HttpObject part) {
-        if (part instanceof HttpData data && !reservation.tryAdd(data.length())) {
-            target.abort(rejection);
+    /** Returns false if there is no room for these bytes; the request must then be rejected. */
+    public boolean tryAdd(int bytes) {
+        if (reservation != null) {
+            return reservation.tryAdd(bytes);
         }
-        if (!target.tryWrite(part)) {
-            Objects.requireNonNull(source).cancel();
+        uncountedBytes += bytes;
+        if (uncountedBytes <= RequestMemoryLimit.UNCOUNTED_BYTES) {
+            return true;
         }
+        reservation = limit.newWaitingReservation();
+        return reservation.tryAdd(uncountedBytes);
     }
 
-    @Override
-    public void onError(Throwable cause) {
-        target.abort(cause);
-    }
-
-    @Override
-    public void onComplete() {
-        if (reservation.tryTakeTurn(this::onWaitEnded)) {
-            target.close();
+    /**
+     * Calls {@code onWaitEnded} once, possibly before this method returns: with true when the
+     * request may be processed, or with false if it has to be rejected or was released.
+     */
+    public void awaitTurn(Consumer<Boolean> onWaitEnded) {
+        Consumer<Boolean> onEventLoop =
+                hasTurn ->
+                        eventLoop.execute(() -> {
+                            if (waitTimer != null) {
+                                waitTimer.cancel(false);
+                            }
+                            onWaitEnded.accept(hasTurn);
+                        });
+        if (reservation == null || reservation.tryTakeTurn(onEventLoop)) {
+            onWaitEnded.accept(true);
         } else {
             waitTimer = eventLoop.schedule(reservation::giveUp, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
         }
     }
 
-    /** Called on any thread. */
-    private void onWaitEnded(boolean hasTurn) {
-        try {
-            eventLoop.execute(() -> {
-                Objects.requireNonNull(waitTimer).cancel(false);
-                if (hasTurn) {
-                    target.close();
-                } else {
-                    target.abort(rejection);
-                }
-            });
-        } catch (RejectedExecutionException _) {
-            // The member stops, and has closed the call's connection.
+    /** Gives the request's memory back. Idempotent. */
+    public void release() {
+        if (reservation != null) {
+            reservation.release();
         }
     }
 }

@@ -1,15 +1,5 @@
 package io.jangada.server.admission;
 
-import com.linecorp.armeria.common.ExchangeType;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpRequestWriter;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.logging.RequestLogProperty;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.RoutingContext;
-import com.linecorp.armeria.server.ServiceRequestContext;
-import com.linecorp.armeria.server.SimpleDecoratingHttpService;
-
 import io.jangada.server.memory.HeapPool;
 import io.jangada.server.memory.HeapPool.Use;
 
@@ -18,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.SequencedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -183,7 +172,8 @@ public final class RequestMemoryLimit {
             }
         }
 
-        void release() {
+        /** Gives the memory back. Idempotent. */
+        public void release() {
             synchronized (RequestMemoryLimit.this) {
                 hold(pool, 0);
                 released = true;
@@ -201,7 +191,8 @@ public final class RequestMemoryLimit {
         }
     }
 
-    Reservation newReservation() {
+    /** Returns an empty reservation, whose request is processed as soon as it is complete. */
+    public Reservation newReservation() {
         return new Reservation(ordinary);
     }
 
@@ -210,56 +201,5 @@ public final class RequestMemoryLimit {
      */
     Reservation newWaitingReservation() {
         return new Reservation(arriving);
-    }
-
-    /**
-     * Returns an empty reservation that ends when {@code call} responds or fails. Use it on the
-     * call's event loop.
-     */
-    public Reservation reserve(ServiceRequestContext call) {
-        return endWithResponse(call, newReservation());
-    }
-
-    private static Reservation endWithResponse(
-            ServiceRequestContext call, Reservation reservation) {
-        CompletableFuture<?> _ =
-                call.log()
-                        .whenAvailable(RequestLogProperty.RESPONSE_HEADERS)
-                        .thenRun(reservation::release);
-        return reservation;
-    }
-
-    /**
-     * Applies the limit to the calls of {@code grpc} that have a single request.
-     *
-     * @param lengthMax the length at which a request is aborted even if it is the only one
-     * @param rejection ends a call that has no room
-     */
-    public HttpService decorate(HttpService grpc, long lengthMax, RuntimeException rejection) {
-        return new SimpleDecoratingHttpService(grpc) {
-            // Armeria would otherwise buffer the whole request before it calls the service.
-            @Override
-            public ExchangeType exchangeType(RoutingContext route) {
-                return grpc.exchangeType(route).isResponseStreaming()
-                        ? ExchangeType.BIDI_STREAMING
-                        : ExchangeType.REQUEST_STREAMING;
-            }
-
-            @Override
-            public HttpResponse serve(ServiceRequestContext call, HttpRequest request)
-                    throws Exception {
-                if (grpc.exchangeType(call.routingContext()).isRequestStreaming()) {
-                    return grpc.serve(call, request);
-                }
-                call.setMaxRequestLength(lengthMax);
-                HttpRequestWriter counted = HttpRequest.streaming(request.headers());
-                Reservation reservation = endWithResponse(call, newWaitingReservation());
-                request.subscribe(
-                        new RequestCounter(reservation, counted, rejection, call.eventLoop()),
-                        call.eventLoop());
-                call.updateRequest(counted);
-                return grpc.serve(call, counted);
-            }
-        };
     }
 }

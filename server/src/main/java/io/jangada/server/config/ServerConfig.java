@@ -200,7 +200,7 @@ public record ServerConfig(
         return requestBytesMax + REQUEST_OVERHEAD_BYTES;
     }
 
-    /** The number of Armeria servers that accept clients, each on its own ports. */
+    /** The number of servers that accept clients, each on its own ports. */
     public int clientServerCount() {
         return 1 + (http.urls().isEmpty() ? 0 : 1) + (listenMetricsUrls.isEmpty() ? 0 : 1);
     }

@@ -1,33 +1,14 @@
 package io.jangada.server.etcd;
 
-import com.linecorp.armeria.common.ContentTooLargeException;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.RequestContext;
-import com.linecorp.armeria.common.ResponseCompleteException;
-import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.common.grpc.GrpcExceptionHandlerFunction;
-import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
-import com.linecorp.armeria.common.util.Exceptions;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.HttpStatusException;
-import com.linecorp.armeria.server.grpc.GrpcService;
-import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
-
 import io.grpc.BindableService;
-import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.boot.BootGuard;
-import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.auth.AuthService;
 import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
@@ -59,43 +40,18 @@ import io.jangada.server.etcd.rpc.StreamBackpressure;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.session.SessionService;
 import io.jangada.server.etcd.state.AuthTokens;
-import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.watch.WatchBatchTransport;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
-import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.memory.HeapPool;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
-import io.jangada.server.streaming.StreamedMessageTransport;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * Assembles a member's gRPC services and their interceptors, and serves them as gRPC and as JSON.
- */
+/** Assembles a member's gRPC services and their interceptors. */
 public final class Services {
-    private static final Pattern OVER_LIMIT =
-            Pattern.compile("Frame size (\\d+) exceeds maximum: (\\d+)");
-
-    private static final StreamedMessageTransport STREAMED_MESSAGES =
-            new StreamedMessageTransport(
-                    KVGrpc.getRangeMethod(),
-                    KVGrpc.getRangeStreamMethod(),
-                    KVGrpc.getPutMethod(),
-                    KVGrpc.getDeleteRangeMethod(),
-                    KVGrpc.getTxnMethod(),
-                    LeaseGrpc.getLeaseTimeToLiveMethod(),
-                    LeaseGrpc.getLeaseLeasesMethod());
-
     /**
      * The settings for authentication and authorization.
      *
@@ -117,19 +73,16 @@ public final class Services {
     private final GrpcMetricsInterceptor callCounter;
     private final ResponseMemory responseMemory;
     private final HeapPool heapPool;
-    private final int receiveBytesMax;
 
     private Services(
             List<ServerServiceDefinition> definitions,
             GrpcMetricsInterceptor callCounter,
             ResponseMemory responseMemory,
-            HeapPool heapPool,
-            int receiveBytesMax) {
+            HeapPool heapPool) {
         this.responseMemory = responseMemory;
         this.heapPool = heapPool;
         this.definitions = definitions;
         this.callCounter = callCounter;
-        this.receiveBytesMax = receiveBytesMax;
     }
 
     /**
@@ -185,8 +138,7 @@ public final class Services {
                         .toList(),
                 counter,
                 calls.responseMemory(),
-                calls.heapPool(),
-                bounds.receiveBytesMax());
+                calls.heapPool());
     }
 
     /** Returns the interceptors. A call passes through them from the last to the first. */
@@ -224,101 +176,12 @@ public final class Services {
         return heapPool;
     }
 
-    /** Returns the services as JSON, at the paths of etcd's gateway. */
-    public JsonGateway gateway(RequestMemoryLimit requestMemory) {
-        return new JsonGateway(
-                definitions.stream().map(WatchBatchTransport::withSeparateMessages).toList(),
-                receiveBytesMax,
-                requestMemory);
+    /** Returns the services for the JSON gateway, which parses requests itself. */
+    public List<ServerServiceDefinition> forJson() {
+        return definitions;
     }
 
-    /** Returns the services as gRPC. Wrap the result with {@link #replacePlaceholders}. */
-    public GrpcService grpc() {
-        GrpcServiceBuilder builder = GrpcService.builder();
-        definitions.stream()
-                .map(WatchBatchTransport::withPlaceholders)
-                .map(NestedTxnParser::install)
-                .map(service -> ServerInterceptors.intercept(service, STREAMED_MESSAGES))
-                .forEach(builder::addService);
-        return builder.supportedSerializationFormats(GrpcSerializationFormats.PROTO)
-                .maxRequestMessageLength(receiveBytesMax)
-                // DeadlineInterceptor handles the header, also for calls that bypass Armeria.
-                .useClientTimeoutHeader(false)
-                .exceptionHandler(new GrpcExceptionHandler())
-                .build();
-    }
-
-    /** Returns the KV service alone, with the same interceptors, for the fast path. */
-    public ServerServiceDefinition kvService() {
-        return definitions.stream()
-                .filter(each -> each.getServiceDescriptor().getName().equals(KVGrpc.SERVICE_NAME))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /**
-     * Wraps {@code grpc} so that clients receive batched watch responses and streamed messages
-     * instead of their placeholders.
-     */
-    public static HttpService replacePlaceholders(HttpService grpc) {
-        return STREAMED_MESSAGES.decorate(WatchBatchTransport.replacePlaceholders(grpc));
-    }
-
-    /** Returns the response to a call that is rejected before its request is parsed. */
-    public static ResponseHeaders tooManyRequests() {
-        Status status = EtcdError.TOO_MANY_REQUESTS.exception().getStatus();
-        return ResponseHeaders.builder(HttpStatus.OK)
-                .contentType(GrpcSerializationFormats.PROTO.mediaType())
-                .add("grpc-status", Integer.toString(status.getCode().value()))
-                .add("grpc-message", Objects.requireNonNull(status.getDescription()))
-                .endOfStream(true)
-                .build();
-    }
-
-    /**
-     * Reports an oversized request with the message of etcd's gRPC server, and logs unexpected
-     * exceptions.
-     */
-    private final class GrpcExceptionHandler implements GrpcExceptionHandlerFunction {
-        @Override
-        public @Nullable Status apply(
-                RequestContext call, Status status, Throwable cause, Metadata metadata) {
-            String text = cause.getMessage();
-            Matcher over = OVER_LIMIT.matcher(text == null ? "" : text);
-            if (over.find()) {
-                return EtcdError.overReceiveLimit(over.group(1), over.group(2));
-            }
-            Throwable reason = cause instanceof HttpStatusException ? cause.getCause() : cause;
-            if (reason instanceof ContentTooLargeException large) { // the rest was not read
-                return EtcdError.overReceiveLimit("" + large.transferred(), "" + receiveBytesMax);
-            }
-            if (isTruncated(cause)) {
-                return Status.INTERNAL.withDescription(
-                        "the request ended in the middle of a message");
-            }
-            boolean expected =
-                    cause instanceof StatusRuntimeException
-                            || cause instanceof ResponseCompleteException; // the response was sent
-            if (!expected
-                    && !Exceptions.isStreamCancelling(cause)
-                    && !Exceptions.isExpected(cause)) {
-                System.getLogger(Services.class.getName())
-                        .log(
-                                System.Logger.Level.ERROR,
-                                "a gRPC call failed with an unexpected exception",
-                                cause);
-            }
-            return null;
-        }
-
-        /**
-         * Detects a truncated message. Armeria reads the length that a request announces, even if
-         * fewer bytes arrived.
-         */
-        private static boolean isTruncated(Throwable cause) {
-            return cause instanceof IndexOutOfBoundsException
-                    && Arrays.stream(cause.getStackTrace())
-                            .anyMatch(frame -> frame.getClassName().endsWith("MessageDeframer"));
-        }
+    public List<ServerServiceDefinition> forGrpc() {
+        return definitions.stream().map(NestedTxnParser::install).toList();
     }
 }

@@ -3,17 +3,18 @@ package io.jangada.server.gateway;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.stream.ClosedStreamException;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.streaming.JsonEncoding;
-import io.jangada.server.streaming.PieceWriter;
+import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
@@ -30,7 +29,8 @@ import java.util.regex.Pattern;
 
 /**
  * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
- * stream is one line. A response is a protobuf message or a {@link StreamedMessage}.
+ * stream is one line. A response is a protobuf message, a {@link MessageBatch} or a {@link
+ * StreamedMessage}.
  */
 final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
@@ -45,15 +45,12 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
 
-    /** Never modified. */
-    private static final Metadata NO_TRAILERS = new Metadata();
-
     private final MethodDescriptor<Q, A> method;
+    private final CallContext context;
     private final boolean streaming;
-    private final JsonResponseSink out;
+    private final JsonResponseWriter out;
     private final int messageBytesMax;
     private final IntConsumer onDemand;
-    private final ScheduledExecutorService loop;
 
     /**
      * The number of responses that the client has not read. Updated by the responding thread and
@@ -61,15 +58,14 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
      */
     private final AtomicInteger unreadResponses = new AtomicInteger();
 
-    // Used by the responding threads, one at a time.
+    /** Used by the responding threads, one at a time. */
     private @Nullable A unaryResponse;
-    private boolean statusSent;
-
-    /** Completes when all that was sent so far is written. Only a streamed message delays it. */
-    private CompletableFuture<?> written = CompletableFuture.completedFuture(Status.OK);
 
     private volatile boolean closed;
-    private volatile ServerCall.@Nullable Listener<Q> listener;
+    private volatile boolean cancelled;
+
+    /** Owned by the event loop. */
+    private Listener<Q> listener = new Listener<>() {};
 
     /**
      * @param messageBytesMax the size limit for a request in protobuf encoding
@@ -77,34 +73,64 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
      */
     JsonCall(
             MethodDescriptor<Q, A> method,
-            JsonResponseSink out,
+            CallContext context,
+            JsonResponseWriter out,
             int messageBytesMax,
-            IntConsumer onDemand,
-            ScheduledExecutorService loop) {
-        this.loop = loop;
+            IntConsumer onDemand) {
         this.method = method;
+        this.context = context;
         this.out = out;
         this.messageBytesMax = messageBytesMax;
         this.onDemand = onDemand;
         this.streaming = !method.getType().serverSendsOneMessage();
     }
 
-    /** Connects the service's listener to the call. */
-    void start(ServerCall.Listener<Q> serviceListener) {
-        listener = serviceListener;
-        var _ =
-                out.stream()
-                        .whenComplete()
-                        .handle((_, failure) -> {
-                            if (failure == null) {
-                                serviceListener.onComplete();
-                            } else {
-                                closed = true;
-                                serviceListener.onCancel();
-                            }
-                            return null;
-                        });
-        serviceListener.onReady();
+    /** Starts the service. */
+    void start(ServerCallHandler<Q, A> service, Metadata metadata) {
+        context.whenEnded(this::onEnded);
+        runService(() -> {
+            listener = service.startCall(this, metadata);
+            listener.onReady();
+        });
+    }
+
+    private void runService(Runnable step) {
+        try {
+            context.runInContext(step);
+        } catch (StatusRuntimeException rejected) {
+            abort(rejected.getStatus());
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            abort(CallContext.logFailure(fault));
+        }
+    }
+
+    /** Ends the call with {@code status}, unless it is closed. The service sees a cancellation. */
+    void abort(Status status) {
+        if (!closed) {
+            cancelled = true;
+            close(status, new Metadata());
+            context.eventLoop().execute(this::notifyEnd);
+        }
+    }
+
+    private void onEnded() {
+        if (!closed) {
+            closed = true;
+            cancelled = true;
+        }
+        notifyEnd();
+    }
+
+    private void notifyEnd() {
+        Listener<Q> last = listener;
+        listener = new Listener<>() {};
+        runService(cancelled ? last::onCancel : last::onComplete);
+    }
+
+    void halfClose() {
+        if (!closed) {
+            runService(listener::onHalfClose);
+        }
     }
 
     /** Parses and delivers one request. Returns false if it is invalid, which ends the call. */
@@ -115,7 +141,7 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
         try {
             request = read(json, prototype);
         } catch (InvalidProtocolBufferException malformed) {
-            close(Status.INVALID_ARGUMENT.withDescription(malformed.getMessage()), new Metadata());
+            abort(Status.INVALID_ARGUMENT.withDescription(malformed.getMessage()));
             return false;
         }
         @SuppressWarnings("unchecked")
@@ -124,8 +150,10 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
             rejectTooLarge();
             return false;
         }
-        Objects.requireNonNull(listener).onMessage(built);
-        return true;
+        if (!closed) {
+            runService(() -> listener.onMessage(built));
+        }
+        return !closed;
     }
 
     /**
@@ -168,10 +196,9 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
 
     /** Ends the call because a request exceeds the size limit. */
     void rejectTooLarge() {
-        close(
+        abort(
                 Status.RESOURCE_EXHAUSTED.withDescription(
-                        "the request is larger than the limit of " + messageBytesMax + " bytes"),
-                new Metadata());
+                        "the request is larger than the limit of " + messageBytesMax + " bytes"));
     }
 
     @Override
@@ -183,64 +210,45 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     public void sendHeaders(Metadata headers) {}
 
     @Override
+    @SuppressWarnings("unchecked") // A batch sends messages of the method's response type.
     public void sendMessage(A message) {
-        if (!streaming) {
+        if (closed) {
+            drop(message);
+        } else if (!streaming) {
             unaryResponse = message;
-            return;
+        } else if (message instanceof MessageBatch batch) {
+            batch.sendMessages((ServerCall<Q, Object>) this);
+        } else {
+            sendLine(message);
         }
+    }
+
+    private static void drop(@Nullable Object message) {
+        if (message instanceof StreamedMessage streamed) {
+            streamed.close();
+        }
+    }
+
+    private void sendLine(A message) {
         String before = "{\"result\":";
         String after = "}" + out.separator();
         if (message instanceof StreamedMessage streamed) {
             unreadResponses.incrementAndGet();
-            writeStreamed(before, streamed, after);
-            written = written.thenRun(this::markRead);
+            out.writeLine(before, streamed, after, this::markRead);
             return;
         }
         JsonText text = print(before, (Message) message, after);
         if (text == null) {
-            close(OUT_OF_MEMORY, new Metadata());
-            // Otherwise the service would keep the stream running without a client.
-            Objects.requireNonNull(listener).onCancel();
+            abort(OUT_OF_MEMORY);
             return;
         }
         unreadResponses.incrementAndGet();
-        written =
-                written.thenRun(() -> {
-                    sendStatus(HttpStatus.OK, text, NO_TRAILERS);
-                    out.text().accept(text);
-                    var _ = out.stream().whenConsumed().thenRun(this::markRead);
-                });
+        out.writeLine(text, this::markRead);
     }
 
     private void markRead() {
-        if (unreadResponses.decrementAndGet() == 0) {
-            Objects.requireNonNull(listener).onReady();
-        }
-    }
-
-    /** Writes a streamed message after the earlier responses. Its length is unknown. */
-    private void writeStreamed(String before, StreamedMessage message, String after) {
-        PieceWriter.Sink sink =
-                (piece, first, last) -> {
-                    sendStatus(HttpStatus.OK, JsonResponseSink.UNKNOWN_LENGTH, NO_TRAILERS);
-                    return out.pieces().write(piece, first, last);
-                };
-        written =
-                written.thenCompose(_ -> PieceWriter.writeJson(before, message, after, loop, sink))
-                        .thenAccept(status -> {
-                            if (!status.isOk()) {
-                                endIncomplete(status);
-                            }
-                        });
-    }
-
-    /** After a part of a message, only a broken response tells the client that it has failed. */
-    private void endIncomplete(Status status) {
-        if (statusSent || streaming) {
-            out.stream().abort(ClosedStreamException.get());
-        } else {
-            sendError(status, NO_TRAILERS);
-            out.stream().close();
+        if (unreadResponses.decrementAndGet() == 0 && !closed) {
+            runService(listener::onReady);
         }
     }
 
@@ -260,64 +268,34 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
         }
     }
 
-    /** Sends the HTTP status once, with the content length unless the response is a stream. */
-    private void sendStatus(HttpStatus status, JsonText first, Metadata trailers) {
-        sendStatus(status, streaming ? JsonResponseSink.UNKNOWN_LENGTH : first.bytes(), trailers);
-    }
-
-    private void sendStatus(HttpStatus status, long bytes, Metadata trailers) {
-        if (!statusSent) {
-            statusSent = true;
-            out.status().write(status, bytes, trailers);
-        }
-    }
-
-    /** Cancels the call because the client has gone. */
-    void cancel() {
-        if (!closed) {
-            closed = true;
-            Objects.requireNonNull(listener).onCancel();
-        }
-    }
-
     @Override
     public void close(Status status, Metadata trailers) {
+        A response = unaryResponse;
+        unaryResponse = null; // It may be large, and the client may read its text slowly.
         if (closed) {
+            drop(response);
             return;
         }
         closed = true;
-        A response = status.isOk() ? unaryResponse : null;
-        unaryResponse = null; // It may be large, and the client may read its text slowly.
-        if (response instanceof StreamedMessage streamed) {
-            writeStreamed("", streamed, "");
-            written = written.thenRun(out.stream()::close);
+        if (!status.isOk()) {
+            drop(response);
+            out.closeWithError(status, trailers, streaming);
+        } else if (response instanceof StreamedMessage streamed) {
+            out.closeWithBody(streamed);
+        } else if (response == null) {
+            out.close();
         } else {
-            written = written.thenRun(() -> finish((Message) response, status, trailers));
+            closeWithBody((Message) response);
         }
     }
 
-    private void finish(@Nullable Message response, Status status, Metadata trailers) {
-        JsonText body = response != null ? print("", response, "") : new JsonText();
+    private void closeWithBody(Message response) {
+        JsonText body = print("", response, "");
         if (body == null) {
-            sendError(OUT_OF_MEMORY, NO_TRAILERS);
-        } else if (status.isOk()) {
-            sendStatus(HttpStatus.OK, body, NO_TRAILERS);
-            out.text().accept(body);
+            out.closeWithError(OUT_OF_MEMORY, new Metadata(), false);
         } else {
-            sendError(status, trailers);
+            out.closeWithBody(body);
         }
-        out.stream().close();
-    }
-
-    private void sendError(Status status, Metadata trailers) {
-        JsonText text =
-                new JsonText()
-                        .append(
-                                streaming
-                                        ? JsonErrors.line(status) + out.separator()
-                                        : JsonErrors.body(status));
-        sendStatus(JsonErrors.httpStatus(status), text, trailers);
-        out.text().accept(text);
     }
 
     @Override
@@ -327,7 +305,7 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
 
     @Override
     public boolean isCancelled() {
-        return closed && !out.stream().isOpen();
+        return cancelled;
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.jangada.server.gateway;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.linecorp.armeria.common.HttpStatus;
 
 import io.grpc.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 
 import java.util.Objects;
 
@@ -24,7 +24,7 @@ final class JsonErrors {
 
     /** Returns the error as one line of a response stream. */
     static String line(Status status) {
-        HttpStatus http = httpStatus(status);
+        HttpResponseStatus http = httpStatus(status);
         JsonObject error = common(status);
         error.addProperty("grpc_code", status.getCode().value());
         error.addProperty("http_code", http.code());
@@ -46,19 +46,21 @@ final class JsonErrors {
         return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
     }
 
-    static HttpStatus httpStatus(Status status) {
+    static HttpResponseStatus httpStatus(Status status) {
         return switch (status.getCode()) {
-            case OK -> HttpStatus.OK;
-            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> HttpStatus.BAD_REQUEST;
-            case UNAUTHENTICATED -> HttpStatus.UNAUTHORIZED;
-            case PERMISSION_DENIED -> HttpStatus.FORBIDDEN;
-            case NOT_FOUND -> HttpStatus.NOT_FOUND;
-            case ALREADY_EXISTS, ABORTED -> HttpStatus.CONFLICT;
-            case RESOURCE_EXHAUSTED -> HttpStatus.TOO_MANY_REQUESTS;
-            case UNAVAILABLE -> HttpStatus.SERVICE_UNAVAILABLE;
-            case DEADLINE_EXCEEDED -> HttpStatus.GATEWAY_TIMEOUT;
-            case UNIMPLEMENTED -> HttpStatus.NOT_IMPLEMENTED;
-            case CANCELLED, UNKNOWN, INTERNAL, DATA_LOSS -> HttpStatus.INTERNAL_SERVER_ERROR;
+            case OK -> HttpResponseStatus.OK;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE ->
+                    HttpResponseStatus.BAD_REQUEST;
+            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+            case ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
+            case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+            case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
+            case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+            case CANCELLED, UNKNOWN, INTERNAL, DATA_LOSS ->
+                    HttpResponseStatus.INTERNAL_SERVER_ERROR;
         };
     }
 }

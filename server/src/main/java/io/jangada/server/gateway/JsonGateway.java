@@ -1,17 +1,6 @@
 package io.jangada.server.gateway;
 
 import com.google.protobuf.Message;
-import com.linecorp.armeria.common.HttpData;
-import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpObject;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpResponseWriter;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
@@ -20,10 +9,15 @@ import io.grpc.Status;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.server.admission.RequestMemoryLimit;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.http.HttpExchange;
+import io.jangada.server.http.RequestBody;
+import io.jangada.server.http.RequestTarget;
+import io.jangada.server.http.RouteHandler;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Subscriber;
-import org.reactivestreams.Subscription;
 
 import java.util.HashMap;
 import java.util.List;
@@ -33,15 +27,8 @@ import java.util.Map;
  * Serves the gRPC services as JSON at the paths of etcd's gateway. The content type is ignored,
  * because {@code curl -d} declares a form.
  */
-public final class JsonGateway implements HttpService {
+public final class JsonGateway implements RouteHandler {
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-
-    /**
-     * The metadata that marks a call from the gateway, as in etcd. Such a call is authenticated
-     * only by its token, never by a certificate.
-     */
-    public static final Metadata.Key<String> GATEWAY_MARKER =
-            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
 
     /** etcd's gateway forwards every header with this prefix. The services read only a few. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
@@ -72,54 +59,51 @@ public final class JsonGateway implements HttpService {
     }
 
     /** Returns this gateway with support for calls over WebSocket. */
-    public HttpService withWebSockets() {
-        return WebSocketGateway.withFallback(this, limits.textBytes());
+    public RouteHandler withWebSockets() {
+        return new WebSocketGateway(this, limits.textBytes());
     }
 
     @Override
-    public HttpResponse serve(ServiceRequestContext call, HttpRequest request) {
-        ServerMethodDefinition<?, ?> method = method(call);
+    public void handle(HttpExchange exchange, RequestTarget target) {
+        ServerMethodDefinition<?, ?> method = method(target);
         if (method == null) {
-            return errorResponse(HttpStatus.NOT_FOUND, Status.NOT_FOUND, "Not Found");
+            refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
+            return;
         }
-        if (request.method() != HttpMethod.POST) {
-            return errorResponse(
-                    HttpStatus.METHOD_NOT_ALLOWED, Status.UNIMPLEMENTED, "Method Not Allowed");
+        if (!exchange.method().equals("POST")) {
+            refuse(exchange, HttpResponseStatus.METHOD_NOT_ALLOWED, Status.UNIMPLEMENTED);
+            return;
         }
-        if (!method.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            ChunkJoiner.install(call);
-        }
-        HttpResponseWriter response = HttpResponse.streaming();
         JsonRequestReader reader =
                 new JsonRequestReader(
-                        call,
+                        exchange,
                         asProtobufMethod(method),
-                        metadata(request),
-                        JsonResponseSink.forHttpBody(response),
+                        metadata(exchange),
+                        new JsonResponseSink.HttpBody(exchange),
                         limits);
-        request.subscribe(new BodySubscriber(reader), call.eventLoop());
-        return response;
+        RequestBody body = exchange.body();
+        body.read(new BodyListener(body, reader));
+        reader.readFrom(body::resume);
     }
 
-    private @Nullable ServerMethodDefinition<?, ?> method(ServiceRequestContext call) {
-        return methods.get(GatewayPaths.method(call.path()));
+    private @Nullable ServerMethodDefinition<?, ?> method(RequestTarget target) {
+        return methods.get(GatewayPaths.method(target.path()));
     }
 
-    private static HttpResponse errorResponse(HttpStatus http, Status status, String description) {
-        return HttpResponse.of(
-                http, MediaType.JSON, JsonErrors.body(status.withDescription(description)));
+    private static void refuse(HttpExchange exchange, HttpResponseStatus http, Status status) {
+        exchange.respond(
+                http,
+                HttpExchange.JSON,
+                JsonErrors.body(status.withDescription(http.reasonPhrase())));
     }
 
-    /**
-     * Starts a call of the method at the path of {@code context}. Returns null if there is no such
-     * method.
-     */
+    /** Starts a call of the method at {@code target}. Returns null if there is no such method. */
     @Nullable JsonRequestReader startCall(
-            ServiceRequestContext context, Metadata metadata, JsonResponseSink out) {
-        ServerMethodDefinition<?, ?> method = method(context);
+            HttpExchange exchange, RequestTarget target, Metadata metadata, JsonResponseSink out) {
+        ServerMethodDefinition<?, ?> method = method(target);
         return method == null
                 ? null
-                : new JsonRequestReader(context, asProtobufMethod(method), metadata, out, limits);
+                : new JsonRequestReader(exchange, asProtobufMethod(method), metadata, out, limits);
     }
 
     /** All requests are protobuf messages, so the cast is safe. */
@@ -129,13 +113,15 @@ public final class JsonGateway implements HttpService {
         return (ServerMethodDefinition<Message, Object>) method;
     }
 
-    /** Returns new metadata with {@link #GATEWAY_MARKER} and the request's session headers. */
-    static Metadata newGatewayMetadata(RequestHeaders headers) {
+    /** Returns new metadata with the gateway's marker and the request's session headers. */
+    static Metadata newGatewayMetadata(HttpExchange exchange) {
         Metadata metadata = new Metadata();
-        metadata.put(GATEWAY_MARKER, "application/json");
+        metadata.put(CallContext.GATEWAY_MARKER, "application/json");
         for (Metadata.Key<String> key : SESSION_HEADERS) {
             for (String name : List.of(METADATA_PREFIX + key.name(), key.name())) {
-                headers.getAll(name).forEach(value -> metadata.put(key, value));
+                exchange.headers()
+                        .getAll(name)
+                        .forEach(value -> metadata.put(key, value.toString()));
             }
         }
         return metadata;
@@ -145,9 +131,8 @@ public final class JsonGateway implements HttpService {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    private static Metadata metadata(HttpRequest request) {
-        RequestHeaders headers = request.headers();
-        Metadata metadata = newGatewayMetadata(headers);
+    private static Metadata metadata(HttpExchange exchange) {
+        Metadata metadata = newGatewayMetadata(exchange);
         for (String name :
                 List.of(
                         "authorization",
@@ -155,9 +140,9 @@ public final class JsonGateway implements HttpService {
                         "hasleader",
                         "token",
                         BackupMetadata.FORMAT.name())) {
-            String value = headers.get(METADATA_PREFIX + name);
+            String value = exchange.header(METADATA_PREFIX + name);
             if (value == null && !name.equals("token")) {
-                value = headers.get(name);
+                value = exchange.header(name);
             }
             if (value != null) {
                 metadata.put(textKey(name), value);
@@ -166,29 +151,20 @@ public final class JsonGateway implements HttpService {
         return metadata;
     }
 
-    private record BodySubscriber(JsonRequestReader reader) implements Subscriber<HttpObject> {
+    /** Passes on one chunk at a time. */
+    private record BodyListener(RequestBody body, JsonRequestReader reader)
+            implements RequestBody.Listener {
         @Override
-        public void onSubscribe(Subscription body) {
-            reader.subscribe(body);
+        public void onData(ByteBuf data) {
+            byte[] chunk = new byte[data.readableBytes()];
+            data.readBytes(chunk);
+            body.pause();
+            reader.add(chunk);
         }
 
         @Override
-        public void onNext(HttpObject chunk) {
-            if (chunk instanceof HttpData data) {
-                reader.add(data.array());
-            } else {
-                reader.readMore();
-            }
-        }
-
-        @Override
-        public void onComplete() {
+        public void onEnd() {
             reader.end();
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            reader.cancel();
         }
     }
 }

@@ -1,17 +1,16 @@
 package io.jangada.server.gateway;
 
 import com.google.protobuf.Message;
-import com.linecorp.armeria.common.util.SafeCloseable;
-import com.linecorp.armeria.server.ServiceRequestContext;
 
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.jangada.server.admission.RequestMemoryLimit;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.ExchangeCallContext;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.http.HttpExchange;
 
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Subscription;
 
 /**
  * Reads the JSON requests of one call from the client's bytes. It delivers a request only when the
@@ -19,14 +18,13 @@ import org.reactivestreams.Subscription;
  * pile up in memory. Owned by the call's event loop.
  */
 final class JsonRequestReader {
-    private final ServiceRequestContext context;
+    private final CallContext context;
     private final JsonCall<?, ?> call;
-    private final ServerCall.Listener<?> listener;
     private final boolean singleRequest;
     private final JsonSplitter splitter;
     private final RequestMemoryLimit.Reservation memory;
     private boolean overloaded;
-    private @Nullable Subscription source;
+    private @Nullable Runnable source;
     private boolean reading;
     private long demand;
     private boolean deliveredAny;
@@ -35,27 +33,25 @@ final class JsonRequestReader {
 
     /** Starts a call of {@code method}. */
     JsonRequestReader(
-            ServiceRequestContext context,
+            HttpExchange exchange,
             ServerMethodDefinition<Message, Object> method,
             Metadata metadata,
             JsonResponseSink out,
             JsonRequestLimits limits) {
-        this.context = context;
+        this.context = new ExchangeCallContext(exchange, true);
         this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
         this.splitter = new JsonSplitter(limits.textBytes());
-        this.memory = limits.memory().reserve(context);
+        this.memory = limits.memory().newReservation();
+        exchange.whenEnded(memory::release);
         JsonCall<Message, Object> json =
                 new JsonCall<>(
                         method.getMethodDescriptor(),
-                        out,
+                        context,
+                        new JsonResponseWriter(exchange, out, memory::release),
                         limits.messageBytes(),
-                        this::addDemand,
-                        context.eventLoop());
-        ServerCall.Listener<Message> serviceListener =
-                method.getServerCallHandler().startCall(json, metadata);
-        json.start(serviceListener);
+                        this::addDemand);
         this.call = json;
-        this.listener = serviceListener;
+        json.start(method.getServerCallHandler(), metadata);
     }
 
     /**
@@ -70,10 +66,15 @@ final class JsonRequestReader {
                 });
     }
 
-    /** Starts to read the client's bytes from {@code chunks}, one chunk at a time. */
-    void subscribe(Subscription chunks) {
-        source = chunks;
-        drain();
+    /**
+     * Starts to read the client's bytes.
+     *
+     * @param nextChunk causes one later call of {@link #add}, {@link #addLast} or {@link #end}
+     */
+    void readFrom(Runnable nextChunk) {
+        source = nextChunk;
+        reading = true;
+        nextChunk.run();
     }
 
     void add(byte[] chunk) {
@@ -103,7 +104,7 @@ final class JsonRequestReader {
     }
 
     /** Continues after a chunk or frame was consumed. */
-    void readMore() {
+    private void readMore() {
         reading = false;
         drain();
     }
@@ -114,29 +115,22 @@ final class JsonRequestReader {
         drain();
     }
 
-    /** Cancels the call because the client has gone. */
-    void cancel() {
-        call.cancel();
-    }
-
     private void drain() {
-        try (SafeCloseable _ = context.push()) {
-            while (demand > 0 && !finished) {
-                String json = splitter.next();
-                if (json != null) {
-                    deliver(json);
-                } else {
-                    if (splitter.isEndOfInput()) {
-                        finish();
-                    }
-                    break;
+        while (demand > 0 && !finished) {
+            String json = splitter.next();
+            if (json != null) {
+                deliver(json);
+            } else {
+                if (splitter.isEndOfInput()) {
+                    finish();
                 }
+                break;
             }
         }
         // Keep reading after the last request, to notice when the client disconnects.
         if (source != null && !reading && (demand > 0 || finished)) {
             reading = true;
-            source.request(1);
+            source.run();
         }
     }
 
@@ -163,7 +157,7 @@ final class JsonRequestReader {
         }
         if (overloaded) {
             finished = true;
-            call.close(EtcdError.TOO_MANY_REQUESTS.exception().getStatus(), new Metadata());
+            call.abort(EtcdError.TOO_MANY_REQUESTS.exception().getStatus());
             return;
         }
         if (inputEnded && !deliveredAny) {
@@ -171,7 +165,7 @@ final class JsonRequestReader {
         }
         if (!finished && (inputEnded || (deliveredAny && singleRequest))) {
             finished = true;
-            listener.onHalfClose();
+            call.halfClose();
         }
     }
 }

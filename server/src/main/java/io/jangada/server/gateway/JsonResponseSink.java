@@ -1,105 +1,115 @@
 package io.jangada.server.gateway;
 
-import com.linecorp.armeria.common.HttpData;
-import com.linecorp.armeria.common.HttpResponseWriter;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import com.linecorp.armeria.common.stream.StreamWriter;
-import com.linecorp.armeria.common.websocket.WebSocketFrame;
-import com.linecorp.armeria.common.websocket.WebSocketWriter;
-
 import io.grpc.Metadata;
-import io.grpc.Status;
-import io.jangada.server.streaming.PieceWriter;
+import io.jangada.server.http.HttpExchange;
+import io.jangada.server.http.WebSocket;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.concurrent.Future;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.Objects;
 
 /**
- * The destination of a call's responses: an HTTP response body, or one WebSocket message each.
- *
- * @param status receives the HTTP status before any text
- * @param text receives one response
- * @param pieces receives one streamed response
- * @param separator the separator after each response of a stream
+ * The destination of a call's responses: an HTTP response body, or one WebSocket message each. Used
+ * on the call's event loop.
  */
-record JsonResponseSink(
-        StreamWriter<?> stream,
-        StatusWriter status,
-        Consumer<JsonText> text,
-        PieceWriter.Sink pieces,
-        String separator) {
-    static final long UNKNOWN_LENGTH = -1;
+sealed interface JsonResponseSink {
+    long UNKNOWN_LENGTH = -1;
 
-    /** A chunk is copied as a whole, so a larger response is split. */
-    private static final int CHUNK_BYTES_MAX = 64 << 20;
+    /** Returns the text that follows each response of a stream. Thread-safe. */
+    String separator();
 
-    interface StatusWriter {
-        /**
-         * @param bytes the content length, or {@link #UNKNOWN_LENGTH}
-         * @param trailers the text trailers of a call that failed, which become HTTP headers
-         */
-        void write(HttpStatus status, long bytes, Metadata trailers);
-    }
+    /**
+     * Called once, before any text.
+     *
+     * @param bytes the content length, or {@link #UNKNOWN_LENGTH}
+     * @param trailers the text trailers of a call that failed, which become HTTP headers
+     */
+    void writeStatus(HttpResponseStatus status, long bytes, Metadata trailers);
 
-    static JsonResponseSink forHttpBody(HttpResponseWriter response) {
-        return new JsonResponseSink(
-                response,
-                (status, bytes, trailers) -> {
-                    ResponseHeadersBuilder headers =
-                            ResponseHeaders.builder(status).contentType(MediaType.JSON);
-                    if (bytes != UNKNOWN_LENGTH) {
-                        headers.contentLength(bytes);
-                    }
-                    for (String name : trailers.keys()) {
-                        headers.add(name, trailers.getAll(JsonGateway.textKey(name)));
-                    }
-                    boolean _ = response.tryWrite(headers.build());
-                },
-                text -> write(response, text),
-                (piece, _, _) -> writePiece(response, HttpData.wrap(piece)),
-                "\n");
-    }
+    /** Writes a piece of a response. The result succeeds when the socket has taken it. */
+    Future<?> writePiece(byte[] piece, boolean first, boolean last);
 
-    /** Each write becomes one HTTP chunk, and some clients decode every chunk by itself. */
-    private static void write(HttpResponseWriter response, JsonText text) {
+    /** Writes a whole response, which is not empty. */
+    default Future<?> write(JsonText text) {
         List<byte[]> pieces = text.pieces();
-        if (pieces.size() > 1 && text.bytes() <= CHUNK_BYTES_MAX) {
-            pieces = List.of(text.joined());
+        int last = pieces.size() - 1;
+        for (int i = 0; i < last; i++) {
+            Future<?> _ = writePiece(pieces.get(i), i == 0, false);
         }
-        for (byte[] piece : pieces) {
-            boolean _ = response.tryWrite(HttpData.wrap(piece));
+        return writePiece(pieces.getLast(), last == 0, true);
+    }
+
+    void close();
+
+    /** The body of the exchange's response. */
+    record HttpBody(HttpExchange exchange) implements JsonResponseSink {
+        /** A chunk is copied as a whole, so a larger response is split. */
+        private static final int CHUNK_BYTES_MAX = 64 << 20;
+
+        @Override
+        public String separator() {
+            return "\n";
+        }
+
+        @Override
+        public void writeStatus(HttpResponseStatus status, long bytes, Metadata trailers) {
+            Http2Headers headers =
+                    new DefaultHttp2Headers()
+                            .status(status.codeAsText())
+                            .add(HttpHeaderNames.CONTENT_TYPE, HttpExchange.JSON);
+            if (bytes != UNKNOWN_LENGTH) {
+                headers.addLong(HttpHeaderNames.CONTENT_LENGTH, bytes);
+            }
+            for (String name : trailers.keys()) {
+                Objects.requireNonNull(trailers.getAll(JsonGateway.textKey(name)))
+                        .forEach(value -> headers.add(name, value));
+            }
+            exchange.writeHeaders(headers, false);
+        }
+
+        @Override
+        public Future<?> writePiece(byte[] piece, boolean first, boolean last) {
+            return exchange.writeData(Unpooled.wrappedBuffer(piece), false);
+        }
+
+        /** Each write becomes one HTTP chunk, and some clients decode every chunk by itself. */
+        @Override
+        public Future<?> write(JsonText text) {
+            return text.bytes() <= CHUNK_BYTES_MAX
+                    ? exchange.writeData(
+                            Unpooled.wrappedBuffer(text.pieces().toArray(byte[][]::new)), false)
+                    : JsonResponseSink.super.write(text);
+        }
+
+        @Override
+        public void close() {
+            Future<?> _ = exchange.writeData(Unpooled.EMPTY_BUFFER, true);
         }
     }
 
-    /** A WebSocket is open before its first request, so errors appear only in the text. */
-    static JsonResponseSink forWebSocket(WebSocketWriter socket) {
-        return new JsonResponseSink(
-                socket,
-                (_, _, _) -> {},
-                text -> write(socket, text.pieces()),
-                (piece, first, last) -> writePiece(socket, frame(piece, first, last)),
-                "");
-    }
-
-    private static void write(WebSocketWriter socket, List<byte[]> pieces) {
-        for (int i = 0; i < pieces.size(); i++) {
-            boolean _ = socket.tryWrite(frame(pieces.get(i), i == 0, i == pieces.size() - 1));
+    /** The messages of a WebSocket. It is open before its first request, so it has no status. */
+    record Messages(WebSocket socket) implements JsonResponseSink {
+        @Override
+        public String separator() {
+            return "";
         }
-    }
 
-    private static WebSocketFrame frame(byte[] piece, boolean first, boolean last) {
-        return first
-                ? WebSocketFrame.ofText(piece, last)
-                : WebSocketFrame.ofContinuation(piece, last);
-    }
+        @Override
+        public void writeStatus(HttpResponseStatus status, long bytes, Metadata trailers) {}
 
-    private static <T> CompletableFuture<?> writePiece(StreamWriter<T> stream, T piece) {
-        return stream.tryWrite(piece)
-                ? stream.whenConsumed()
-                : CompletableFuture.failedFuture(Status.CANCELLED.asException());
+        @Override
+        public Future<?> writePiece(byte[] piece, boolean first, boolean last) {
+            return socket.writeText(piece, first, last);
+        }
+
+        @Override
+        public void close() {
+            socket.close();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.server.gateway;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,13 +44,6 @@ final class JsonText implements Appendable {
 
     long bytes() {
         return pieces().stream().mapToLong(piece -> piece.length).sum();
-    }
-
-    /** Copies the pieces into one array. */
-    byte[] joined() {
-        ByteBuffer joined = ByteBuffer.allocate(Math.toIntExact(bytes()));
-        pieces().forEach(joined::put);
-        return joined.array();
     }
 
     /** Returns the whole text in UTF-8. */

@@ -1,8 +1,9 @@
 /**
  * The JSON gateway: the same services over plain HTTP. {@link JsonGateway} finds the method for a
  * path, and {@link JsonCall} is one call. {@link JsonRequestReader} reads its requests with the
- * help of {@link JsonSplitter}, {@link JsonResponseSink} takes its responses, and {@link
- * JsonErrors} formats errors. {@link WebSocketGateway} serves the same calls over WebSocket.
+ * help of {@link JsonSplitter}, {@link JsonResponseWriter} writes its responses to a {@link
+ * JsonResponseSink}, and {@link JsonErrors} formats errors. {@link WebSocketGateway} serves the
+ * same calls over WebSocket.
  */
 @NullMarked
 package io.jangada.server.gateway;

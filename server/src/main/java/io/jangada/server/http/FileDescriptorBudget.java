@@ -42,7 +42,7 @@ public final class FileDescriptorBudget {
      *
      * @param servers the number of servers that share the clients' budget
      */
-    static int clientConnectionsMax(int servers) {
+    public static int clientConnectionsMax(int servers) {
         return Math.clamp(FREE / 2 / servers, CONNECTIONS_MIN, CLIENTS_MAX);
     }
 

@@ -1,23 +1,22 @@
 package io.jangada.server.http;
 
-import com.linecorp.armeria.common.util.TlsEngineType;
-import com.linecorp.armeria.server.ServerBuilder;
-
 import io.jangada.tls.Tls;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.util.SimpleKeyManagerFactory;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
-import java.security.KeyStore;
-
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.ManagerFactoryParameters;
+import javax.net.ssl.SSLException;
 
 /**
- * Configures TLS on the Armeria servers that accept clients. It uses the JDK's TLS engine, so that
- * cipher suites have the same names for clients and peers.
+ * Configures TLS on the ports for clients. It uses the JDK's TLS engine, so that cipher suites have
+ * the same names for clients and peers.
  */
-public final class ServerTlsConfigurer extends SimpleKeyManagerFactory {
+public final class ServerTlsConfigurer {
     /**
      * A resumed session skips certificate validation, so a revoked certificate stays usable for
      * this long.
@@ -27,15 +26,7 @@ public final class ServerTlsConfigurer extends SimpleKeyManagerFactory {
     private static final String DISABLED_EXTENSIONS = "jdk.tls.server.disableExtensions";
     private static final String SERVER_NAME = "server_name";
 
-    private final Tls tls;
-
-    private ServerTlsConfigurer(Tls tls) {
-        this.tls = tls;
-    }
-
-    static ServerTlsConfigurer of(Tls tls) {
-        return new ServerTlsConfigurer(tls);
-    }
+    private ServerTlsConfigurer() {}
 
     /**
      * Makes the JDK's TLS servers in this process ignore the server name indication (SNI). The JDK
@@ -51,31 +42,24 @@ public final class ServerTlsConfigurer extends SimpleKeyManagerFactory {
         }
     }
 
-    @SuppressWarnings("deprecation") // Armeria has no other switch for its check of the suites.
-    void applyTo(ServerBuilder builder) {
-        // Armeria insists on HTTP/2's recommended suites; etcd serves any that the operator lists.
-        builder.tlsAllowUnsafeCiphers(!tls.suites().isEmpty());
-        builder.tls(this).tlsEngineType(TlsEngineType.JDK).tlsCustomizer(this::customize);
-    }
-
-    private void customize(SslContextBuilder context) {
-        context.trustManager(tls.trust())
+    /** The default suites are those that HTTP/2 recommends, but any listed suite is served. */
+    public static SslContext newContext(Tls tls) throws SSLException {
+        return SslContextBuilder.forServer(tls.identity())
+                .sslProvider(SslProvider.JDK)
+                .trustManager(tls.trust())
                 .clientAuth(tls.mutual() ? ClientAuth.REQUIRE : ClientAuth.NONE)
                 .protocols(tls.protocols())
-                .sessionTimeout(SESSION_TIMEOUT_SECONDS);
-        if (!tls.suites().isEmpty()) {
-            context.ciphers(tls.suites());
-        }
-    }
-
-    @Override
-    protected void engineInit(KeyStore unused, char[] password) {}
-
-    @Override
-    protected void engineInit(ManagerFactoryParameters unused) {}
-
-    @Override
-    protected KeyManager[] engineGetKeyManagers() {
-        return new KeyManager[] {tls.identity()};
+                .ciphers(
+                        tls.suites().isEmpty() ? Http2SecurityUtil.CIPHERS : tls.suites(),
+                        SupportedCipherSuiteFilter.INSTANCE)
+                .applicationProtocolConfig(
+                        new ApplicationProtocolConfig(
+                                ApplicationProtocolConfig.Protocol.ALPN,
+                                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                                ApplicationProtocolNames.HTTP_2,
+                                ApplicationProtocolNames.HTTP_1_1))
+                .sessionTimeout(SESSION_TIMEOUT_SECONDS)
+                .build();
     }
 }

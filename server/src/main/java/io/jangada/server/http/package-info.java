@@ -1,6 +1,9 @@
 /**
- * The HTTP servers for clients: ports, TLS, connections and graceful shutdown. Start at {@code
- * ClientFrontend}.
+ * The HTTP server for clients: ports, TLS, HTTP/1.1, HTTP/2 and WebSocket, on Netty's codecs. It
+ * knows nothing of gRPC or etcd.
+ *
+ * <p>Read {@link io.jangada.server.http.HttpServer}, and then {@link
+ * io.jangada.server.http.HttpExchange}, which is all that a handler sees.
  */
 @NullMarked
 package io.jangada.server.http;

@@ -41,9 +41,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
     /** The parent of all Jangada loggers. */
     static final String JANGADA_LOGGER = "io.jangada";
 
-    private static final String CONNECTIONS =
-            "com.linecorp.armeria.internal.common.AbstractHttp2ConnectionHandler";
-
     /** Reports, at level INFO, connections to the peer port that do not speak gRPC. */
     private static final String PEER_CONNECTIONS = "io.grpc.netty.NettyServerTransport.connections";
 
@@ -67,8 +64,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
         logging.getLogger(JANGADA_LOGGER).setLevel(own);
         logging.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(atLeast(Level.WARN, own));
         logging.getLogger(PEER_CONNECTIONS).setLevel(atLeast(Level.INFO, own));
-        // This logger warns about every client connection that does not speak HTTP/2.
-        logging.getLogger(CONNECTIONS).setLevel(Level.ERROR);
     }
 
     private static Level atLeast(Level floor, Level level) {

@@ -46,7 +46,7 @@ import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
-import io.jangada.server.http.ClientFrontend;
+import io.jangada.server.frontend.ClientFrontend;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.CertificateMetrics;
@@ -393,8 +393,7 @@ public final class MemberServer implements AutoCloseable {
             StoreMetrics store)
             throws StartupException {
         Limits limits = new Limits(config.quotaBytes(), config.txnOpsMax());
-        AdmissionController admission =
-                new AdmissionController(replica::isBusy, Services.tooManyRequests());
+        AdmissionController admission = new AdmissionController(replica::isBusy);
         Services services =
                 Services.of(
                         replica,
@@ -429,7 +428,7 @@ public final class MemberServer implements AutoCloseable {
                                 services.responseMemory()::write,
                                 services.callCounter()::write));
         return ClientFrontend.start(
-                config, services, admission, new HealthEndpoints(replica, metrics).services());
+                config, services, admission, new HealthEndpoints(replica, metrics).routes());
     }
 
     /**

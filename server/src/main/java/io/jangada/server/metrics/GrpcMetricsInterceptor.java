@@ -11,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.Collection;
@@ -44,14 +45,6 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
         for (MethodDescriptor<?, ?> method : allMethods) {
             methods.put(method.getFullMethodName(), new GrpcMethodCounters(method));
         }
-    }
-
-    /** Several messages that are passed to gRPC as one. */
-    public interface MessageBatch {
-        int messages();
-
-        /** The total size of the messages, without their framing. */
-        int bytes();
     }
 
     @Override

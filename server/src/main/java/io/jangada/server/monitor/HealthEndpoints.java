@@ -1,30 +1,23 @@
 package io.jangada.server.monitor;
 
-import com.linecorp.armeria.common.HttpHeaderNames;
-import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
-import com.linecorp.armeria.common.QueryParams;
-import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.server.HttpService;
-
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.Version;
+import io.jangada.server.http.HttpExchange;
+import io.jangada.server.http.RequestTarget;
+import io.jangada.server.http.RouteHandler;
 import io.jangada.server.metrics.PrometheusWriter;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Serves the HTTP endpoints {@code /health}, {@code /livez}, {@code /readyz}, {@code /version} and
@@ -47,68 +40,68 @@ public final class HealthEndpoints {
         this.metrics = metrics;
     }
 
-    /** Returns the services by path. */
-    public SortedMap<String, HttpService> services() {
-        SortedMap<String, HttpService> services = new TreeMap<>();
-        services.put("/health", getOnly(this::health));
-        services.put("/version", getOnly(_ -> version()));
-        services.put("/metrics", (_, _) -> metrics()); // Any method is accepted, as in etcd.
+    /** Returns the endpoints by path. */
+    public Map<String, RouteHandler> routes() {
+        Map<String, RouteHandler> routes = new HashMap<>();
+        routes.put("/health", getOnly(this::health));
+        routes.put("/version", getOnly((exchange, _) -> version(exchange)));
+        // Any method is accepted, as in etcd.
+        routes.put("/metrics", (exchange, _) -> metrics(exchange));
         for (Map.Entry<String, List<String>> path :
                 Map.of("livez", LIVENESS_CHECKS, READYZ, READINESS_CHECKS).entrySet()) {
             String probe = path.getKey();
-            services.put("/" + probe, getOnly(query -> runChecks(probe, path.getValue(), query)));
+            routes.put("/" + probe, checks(probe, path.getValue()));
             for (String check : path.getValue()) {
-                services.put(
-                        "/" + probe + "/" + check,
-                        getOnly(query -> runChecks(probe, List.of(check), query)));
+                routes.put("/" + probe + "/" + check, checks(probe, List.of(check)));
             }
         }
-        return services;
+        return routes;
     }
 
-    private static HttpService getOnly(Function<QueryParams, HttpResponse> handler) {
-        return (call, request) ->
-                request.method() == HttpMethod.GET
-                        ? handler.apply(call.queryParams())
-                        : HttpResponse.of(
-                                ResponseHeaders.builder(HttpStatus.METHOD_NOT_ALLOWED)
-                                        .add(HttpHeaderNames.ALLOW, "GET")
-                                        .contentType(MediaType.PLAIN_TEXT_UTF_8)
-                                        .build(),
-                                com.linecorp.armeria.common.HttpData.ofUtf8(
-                                        "Method Not Allowed\n"));
+    private static RouteHandler getOnly(RouteHandler handler) {
+        return (exchange, target) -> {
+            if (exchange.method().equals("GET")) {
+                handler.handle(exchange, target);
+            } else {
+                exchange.addResponseHeader(HttpHeaderNames.ALLOW, "GET");
+                exchange.respond(
+                        HttpResponseStatus.METHOD_NOT_ALLOWED,
+                        HttpExchange.TEXT,
+                        "Method Not Allowed\n");
+            }
+        };
     }
 
     /**
      * A member is healthy if it has no alarm, knows a leader and can serve a linearizable read.
      * With {@code serializable=true}, only the alarm counts.
      */
-    private HttpResponse health(QueryParams query) {
-        if (replica.isFull() && !query.getAll("exclude").contains("NOSPACE")) {
-            return health("ALARM NOSPACE");
+    private void health(HttpExchange exchange, RequestTarget target) {
+        if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
+            respondHealth(exchange, "ALARM NOSPACE");
+        } else if (target.parameter("serializable").indexOf("true") == 0) {
+            respondHealth(exchange, "");
+        } else if (replica.leader() == null) {
+            respondHealth(exchange, "RAFT NO LEADER");
+        } else {
+            afterRead(readError ->
+                    respondHealth(
+                            exchange, readError == null ? "" : "RANGE ERROR:" + readError.text()));
         }
-        if ("true".equals(query.get("serializable"))) {
-            return health("");
-        }
-        if (replica.leader() == null) {
-            return health("RAFT NO LEADER");
-        }
-        return afterRead(
-                readError -> health(readError == null ? "" : "RANGE ERROR:" + readError.text()));
     }
 
-    private HttpResponse health(String reason) {
+    private void respondHealth(HttpExchange exchange, String reason) {
         replica.counters().recordHealth(reason.isEmpty());
-        return HttpResponse.of(
-                reason.isEmpty() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,
-                MediaType.JSON,
+        exchange.respond(
+                reason.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                HttpExchange.JSON,
                 "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":\"" + reason + "\"}");
     }
 
-    private static HttpResponse version() {
-        return HttpResponse.of(
-                HttpStatus.OK,
-                MediaType.JSON,
+    private static void version(HttpExchange exchange) {
+        exchange.respond(
+                HttpResponseStatus.OK,
+                HttpExchange.JSON,
                 "{\"etcdserver\":\""
                         + Version.SERVER
                         + "\",\"etcdcluster\":\""
@@ -118,22 +111,29 @@ public final class HealthEndpoints {
                         + "\"}");
     }
 
-    private HttpResponse metrics() {
-        return HttpResponse.of(
-                HttpStatus.OK, MediaType.parse(PrometheusWriter.CONTENT_TYPE), metrics.render());
+    private void metrics(HttpExchange exchange) {
+        exchange.respond(HttpResponseStatus.OK, PrometheusWriter.CONTENT_TYPE, metrics.render());
     }
 
-    private HttpResponse runChecks(String probe, List<String> names, QueryParams query) {
-        List<String> wanted =
-                names.stream().filter(name -> !query.getAll("exclude").contains(name)).toList();
-        boolean verbose = query.contains("verbose");
-        return wanted.contains(LINEARIZABLE_READ)
-                ? afterRead(readError -> checkResponse(probe, wanted, verbose, readError))
-                : checkResponse(probe, wanted, verbose, null);
+    private RouteHandler checks(String probe, List<String> names) {
+        return getOnly((exchange, target) -> {
+            List<String> excluded = target.parameter("exclude");
+            List<String> wanted = names.stream().filter(name -> !excluded.contains(name)).toList();
+            boolean verbose = target.query().containsKey("verbose");
+            if (wanted.contains(LINEARIZABLE_READ)) {
+                afterRead(readError -> respondChecks(exchange, probe, wanted, verbose, readError));
+            } else {
+                respondChecks(exchange, probe, wanted, verbose, null);
+            }
+        });
     }
 
-    private HttpResponse checkResponse(
-            String probe, List<String> names, boolean verbose, @Nullable EtcdError readError) {
+    private void respondChecks(
+            HttpExchange exchange,
+            String probe,
+            List<String> names,
+            boolean verbose,
+            @Nullable EtcdError readError) {
         StringBuilder text = new StringBuilder();
         boolean healthy = true;
         for (String name : names) {
@@ -145,12 +145,13 @@ public final class HealthEndpoints {
                             ? "[+]" + name + " ok\n"
                             : "[-]" + name + " failed: " + failure + "\n");
         }
-        if (!healthy) {
-            return HttpResponse.of(
-                    HttpStatus.SERVICE_UNAVAILABLE, MediaType.PLAIN_TEXT_UTF_8, text.toString());
+        if (healthy) {
+            exchange.respond(
+                    HttpResponseStatus.OK, HttpExchange.TEXT, (verbose ? text : "") + "ok\n");
+        } else {
+            exchange.respond(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT, text.toString());
         }
-        return HttpResponse.of(
-                HttpStatus.OK, MediaType.PLAIN_TEXT_UTF_8, (verbose ? text : "") + "ok\n");
     }
 
     private @Nullable String failure(String probe, String name, @Nullable EtcdError readError) {
@@ -167,19 +168,13 @@ public final class HealthEndpoints {
         };
     }
 
-    /** Responds after a linearizable read has succeeded or failed. */
-    private HttpResponse afterRead(Function<@Nullable EtcdError, HttpResponse> handler) {
-        CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        Consumer<ReadOutcome> onOutcome =
-                outcome ->
-                        response.complete(
-                                handler.apply(
-                                        switch (outcome) {
-                                            case ReadOutcome.Ready _ -> null;
-                                            case ReadOutcome.Refused(Reason why) ->
-                                                    EtcdError.of(why);
-                                        }));
-        replica.read(onOutcome);
-        return HttpResponse.of(response);
+    /** Calls {@code handler} after a linearizable read has succeeded or failed. */
+    private void afterRead(Consumer<@Nullable EtcdError> handler) {
+        replica.read(outcome ->
+                handler.accept(
+                        switch (outcome) {
+                            case ReadOutcome.Ready _ -> null;
+                            case ReadOutcome.Refused(Reason why) -> EtcdError.of(why);
+                        }));
     }
 }

@@ -71,6 +71,20 @@ public final class PieceWriter {
                 .start();
     }
 
+    /** Converts the result of a write to what a {@link Sink} returns. */
+    public static CompletionStage<?> toStage(io.netty.util.concurrent.Future<?> write) {
+        CompletableFuture<Boolean> stage = new CompletableFuture<>();
+        Future<?> _ =
+                write.addListener(_ -> {
+                    if (write.isSuccess()) {
+                        stage.complete(true);
+                    } else {
+                        stage.completeExceptionally(write.cause());
+                    }
+                });
+        return stage;
+    }
+
     private CompletableFuture<Status> start() {
         loop.execute(() -> {
             StreamedMessage.Deadline deadline = message.deadline();

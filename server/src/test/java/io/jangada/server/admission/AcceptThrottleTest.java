@@ -16,9 +16,8 @@ class AcceptThrottleTest {
     private final EmbeddedChannel acceptor = frozenChannel();
 
     @BeforeEach
-    void installTwice() {
-        AcceptThrottle.install(acceptor);
-        AcceptThrottle.install(acceptor);
+    void install() {
+        acceptor.pipeline().addFirst(new AcceptThrottle());
     }
 
     @Test

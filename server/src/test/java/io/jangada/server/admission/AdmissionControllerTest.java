@@ -3,16 +3,6 @@ package io.jangada.server.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.common.ExchangeType;
-import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.RoutingContext;
-import com.linecorp.armeria.server.Server;
-import com.linecorp.armeria.server.ServiceRequestContext;
-import com.linecorp.armeria.server.grpc.GrpcService;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -32,27 +22,19 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
-import io.jangada.server.direct.UnaryFastPath;
-import io.jangada.server.etcd.Services;
+import io.jangada.server.TestHttpServer;
+import io.jangada.server.http.HttpServer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -61,32 +43,17 @@ class AdmissionControllerTest {
     private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
     private boolean writesRejected;
-    private final AdmissionController admission =
-            new AdmissionController(() -> writesRejected, Services.tooManyRequests());
+    private final AdmissionController admission = new AdmissionController(() -> writesRejected);
     private final BlockingQueue<Runnable> admitted = new LinkedBlockingQueue<>();
-    private final AtomicInteger callsSeenByArmeria = new AtomicInteger();
-    private Server server;
+    private HttpServer server;
     private ManagedChannel channel;
     private KVGrpc.KVStub kv;
 
     @BeforeEach
     void start() {
-        server =
-                Server.builder()
-                        .http(0)
-                        .decorator((service, call, request) -> {
-                            callsSeenByArmeria.incrementAndGet();
-                            return service.serve(call, request);
-                        })
-                        .service(
-                                GrpcService.builder().addService(new DeferredKvService()).build(),
-                                admission::decorate,
-                                new UnaryFastPath(new DeferredKvService().bindService(), admission)
-                                        ::decorate)
-                        .build();
-        server.start().join();
+        server = TestHttpServer.start(new DeferredKvService().bindService(), admission);
         channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", server.activeLocalPort())
+                NettyChannelBuilder.forAddress("127.0.0.1", TestHttpServer.port(server))
                         .usePlaintext()
                         .build();
         kv = KVGrpc.newStub(channel);
@@ -96,32 +63,7 @@ class AdmissionControllerTest {
     void stop() {
         channel.shutdownNow();
         admission.close();
-        CompletableFuture<Void> _ = server.stop(); // its idle threads take seconds to end
-    }
-
-    /**
-     * Otherwise the headers, the message and the trailers of each response would be flushed
-     * separately.
-     */
-    @Test
-    void decoratorsPreserveUnaryExchangeType() {
-        HttpService one =
-                new HttpService() {
-                    @Override
-                    public HttpResponse serve(ServiceRequestContext call, HttpRequest request) {
-                        return HttpResponse.of(HttpStatus.OK);
-                    }
-
-                    @Override
-                    public ExchangeType exchangeType(RoutingContext call) {
-                        return ExchangeType.UNARY;
-                    }
-                };
-        RoutingContext call =
-                ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/")).routingContext();
-        assertThat(admission.decorate(one).exchangeType(call)).isEqualTo(ExchangeType.UNARY);
-        assertThat(Services.replacePlaceholders(one).exchangeType(call))
-                .isEqualTo(ExchangeType.UNARY);
+        server.close();
     }
 
     @Test
@@ -147,23 +89,6 @@ class AdmissionControllerTest {
         CompletableFuture<String> put = put();
         nextAdmitted().run();
         assertThat(put.join()).isEqualTo("done");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"/Put", "/%50ut", "//Put", "/Put;a=1", "/Put?a=1"})
-    void rejectsWritesForEverySpellingOfThePath(String path) throws Exception {
-        writesRejected = true;
-        String service = "http://127.0.0.1:" + server.activeLocalPort() + "/etcdserverpb.KV";
-        java.net.http.HttpRequest put =
-                java.net.http.HttpRequest.newBuilder(URI.create(service + path))
-                        .header("content-type", "application/grpc")
-                        .POST(BodyPublishers.ofByteArray(new byte[5]))
-                        .timeout(Duration.ofSeconds(5))
-                        .build();
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            client.send(put, BodyHandlers.discarding());
-        }
-        assertThat(admission.rejectedCalls()).isEqualTo(1);
     }
 
     @Test
@@ -197,12 +122,11 @@ class AdmissionControllerTest {
     }
 
     @Test
-    void countsAndRejectsFastPathCalls() throws Exception {
+    void countsAndRejectsSmallCalls() throws Exception {
         for (int i = 1; i <= 3; i++) {
             CompletableFuture<String> _ = put(1);
             nextAdmitted();
         }
-        assertThat(callsSeenByArmeria).hasValue(1);
         writesRejected = true;
 
         assertThat(put(1).join()).isEqualTo(TOO_MANY_REQUESTS);
@@ -247,12 +171,11 @@ class AdmissionControllerTest {
 
     /** Each request is larger than the connection's flow-control window. */
     @Test
-    void rejectsLaterCallsOfConnectionBeforeArmeriaSeesThem() {
+    void discardsTheRequestsOfRejectedCalls() {
         writesRejected = true;
         for (int i = 0; i < 5; i++) {
             assertThat(put(2 << 20).join()).isEqualTo(TOO_MANY_REQUESTS);
         }
-        assertThat(callsSeenByArmeria).hasValue(1);
         assertThat(admission.rejectedCalls()).isEqualTo(5);
     }
 
@@ -272,7 +195,6 @@ class AdmissionControllerTest {
         assertThat(put().join()).isEqualTo(TOO_MANY_REQUESTS);
         respond.run();
         assertThat(other.join()).isEqualTo("done");
-        assertThat(callsSeenByArmeria).as("on the same connection").hasValue(1);
     }
 
     private void simulateEventLoopLag() {

@@ -66,18 +66,6 @@ class EventLoopLagTest {
         assertThat(least).isLessThan(BLOCK_NANOS / 2);
     }
 
-    @Test
-    void probesSeldomUntilOneIsLate() {
-        long millisecond = 1_000_000;
-        EventLoopLag.ProbePacing pacing = new EventLoopLag.ProbePacing();
-        for (int probe = 1; probe < 50; probe++) {
-            assertThat(pacing.recordProbe(millisecond)).isEqualTo(20 * millisecond);
-        }
-        assertThat(pacing.recordProbe(millisecond)).isEqualTo(200 * millisecond);
-        assertThat(pacing.recordProbe(21 * millisecond)).isEqualTo(20 * millisecond);
-        assertThat(pacing.recordProbe(millisecond)).isEqualTo(20 * millisecond);
-    }
-
     /** Waits until the loop has run its overdue probe and the next one. */
     private static void awaitProbe(EventExecutor loop) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);

@@ -1,19 +1,12 @@
 package io.jangada.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import com.linecorp.armeria.common.HttpData;
-import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpRequestWriter;
 
 import io.jangada.server.memory.HeapPool;
 import io.jangada.server.memory.HeapPool.Use;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
-import org.reactivestreams.Subscription;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,32 +15,31 @@ import java.util.concurrent.TimeUnit;
 /** The wait of gRPC requests for their turn, with the default heap. */
 final class RequestCounterTest {
     private static final long HEAP = 200 << 20;
-    private static final HttpData PUT = HttpData.wrap(new byte[(1 << 20) + 100]);
+    private static final int PUT_BYTES = (1 << 20) + 100;
 
     /** As many as fit into a sixteenth of the heap. */
     private static final int PROCESSED = 12;
 
-    private final RuntimeException busy = new IllegalStateException("busy");
     private final HeapPool pool = new HeapPool(HEAP);
     private final RequestMemoryLimit limit = RequestMemoryLimit.of(HEAP, pool);
 
     /** Provides an event loop whose tasks and clock the test drives. */
     private final EmbeddedChannel loop = new EmbeddedChannel();
 
-    private final class Call implements Subscription {
-        final RequestMemoryLimit.Reservation reservation = limit.newWaitingReservation();
-        final HttpRequestWriter request = HttpRequest.streaming(HttpMethod.POST, "/");
-        final RequestCounter counter =
-                new RequestCounter(reservation, request, busy, loop.eventLoop());
+    private enum State {
+        WAITING,
+        STARTED,
+        REJECTED
+    }
 
-        @Override
-        public void request(long count) {}
+    private final class Call {
+        final RequestCounter counter = new RequestCounter(limit, loop.eventLoop());
+        State state = counter.tryAdd(PUT_BYTES) ? State.WAITING : State.REJECTED;
 
-        @Override
-        public void cancel() {}
-
-        void assertRejected() {
-            assertThatThrownBy(() -> request.collect().get(1, TimeUnit.MINUTES)).hasCause(busy);
+        void complete() {
+            if (state == State.WAITING) {
+                counter.awaitTurn(hasTurn -> state = hasTurn ? State.STARTED : State.REJECTED);
+            }
         }
     }
 
@@ -56,25 +48,21 @@ final class RequestCounterTest {
         loop.freezeTime();
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Call call = new Call();
-            call.counter.onSubscribe(call);
-            call.counter.onNext(PUT);
-            calls.add(call);
+            calls.add(new Call());
         }
-        calls.forEach(call -> call.counter.onComplete());
+        calls.forEach(Call::complete);
         return calls;
     }
 
     @Test
-    void fiftyPutsOfOneMibTakeTurnsInOrder() throws Exception {
+    void fiftyPutsOfOneMibTakeTurnsInOrder() {
         List<Call> calls = receive(50);
         for (int i = 0; i < calls.size(); i++) {
             int started = Math.min(calls.size(), i + PROCESSED);
-            assertThat(calls.subList(0, started)).noneMatch(call -> call.request.isOpen());
+            assertThat(calls.subList(0, started)).allMatch(call -> call.state == State.STARTED);
             assertThat(calls.subList(started, calls.size()))
-                    .allMatch(call -> call.request.isOpen());
-            assertThat(calls.get(i).request.collect().get(1, TimeUnit.MINUTES)).hasSize(1);
-            calls.get(i).reservation.release();
+                    .allMatch(call -> call.state == State.WAITING);
+            calls.get(i).counter.release();
             loop.runPendingTasks();
         }
         assertThat(pool.freeBytes(Use.REQUESTS)).isEqualTo(pool.bytesMax(Use.REQUESTS));
@@ -86,21 +74,21 @@ final class RequestCounterTest {
         Call last = receive(PROCESSED + 1).getLast();
         loop.advanceTimeBy(4999, TimeUnit.MILLISECONDS);
         loop.runPendingTasks();
-        assertThat(last.request.isOpen()).isTrue();
+        assertThat(last.state).isEqualTo(State.WAITING);
         loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
         loop.runPendingTasks();
         loop.runPendingTasks();
-        last.assertRejected();
+        assertThat(last.state).isEqualTo(State.REJECTED);
         assertThat(pool.bytesMax(Use.REQUESTS) - pool.freeBytes(Use.REQUESTS))
-                .isEqualTo((long) PROCESSED * PUT.length());
+                .isEqualTo((long) PROCESSED * PUT_BYTES);
     }
 
     @Test
     void dropsTheBytesOfACallThatEndsWhileItWaits() {
         Call last = receive(PROCESSED + 1).getLast();
-        last.reservation.release();
+        last.counter.release();
         loop.runPendingTasks();
-        last.assertRejected();
+        assertThat(last.state).isEqualTo(State.REJECTED);
         assertThat(loop.runScheduledPendingTasks()).as("the next timer").isEqualTo(-1);
     }
 
@@ -108,8 +96,17 @@ final class RequestCounterTest {
     void rejectsAtOnceWhatWatchersLeaveNoRoomFor() {
         pool.track(Use.WATCHES, () -> pool.bytesMax(Use.WATCHES));
         List<Call> calls = receive(PROCESSED + 1);
-        calls.getLast().assertRejected();
-        assertThat(calls.subList(0, PROCESSED))
-                .allMatch(call -> call.request.collect().join().size() == 1);
+        assertThat(calls.getLast().state).isEqualTo(State.REJECTED);
+        assertThat(calls.subList(0, PROCESSED)).allMatch(call -> call.state == State.STARTED);
+    }
+
+    @Test
+    void countsTheFirstBytesOnceTheRequestIsLarge() {
+        RequestCounter counter = new RequestCounter(limit, loop.eventLoop());
+        assertThat(counter.tryAdd((int) RequestMemoryLimit.UNCOUNTED_BYTES)).isTrue();
+        assertThat(pool.freeBytes(Use.REQUESTS)).isEqualTo(pool.bytesMax(Use.REQUESTS));
+        assertThat(counter.tryAdd(1)).isTrue();
+        assertThat(pool.bytesMax(Use.REQUESTS) - pool.freeBytes(Use.REQUESTS))
+                .isEqualTo(RequestMemoryLimit.UNCOUNTED_BYTES + 1);
     }
 }

@@ -5,28 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.server.Server;
-import com.linecorp.armeria.server.grpc.GrpcService;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.server.admission.AdmissionController;
-import io.jangada.server.admission.RequestMemoryLimit;
-import io.jangada.server.direct.UnaryFastPath;
+import io.jangada.server.TestHttpServer;
 import io.jangada.server.etcd.rpc.DeadlineInterceptor;
-import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.http.HttpServer;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -34,13 +26,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -67,7 +55,7 @@ final class StreamedMessageTest {
     private static final Semaphore RELEASED = new Semaphore(0);
     private static final AtomicInteger LOADED = new AtomicInteger();
 
-    private static Server server;
+    private static HttpServer server;
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -75,35 +63,14 @@ final class StreamedMessageTest {
 
     @BeforeAll
     static void startServer() {
-        ServerServiceDefinition kv =
-                ServerInterceptors.intercept(new PairService(), new DeadlineInterceptor());
-        StreamedMessageTransport transport =
-                new StreamedMessageTransport(
-                        KVGrpc.getRangeMethod(), KVGrpc.getRangeStreamMethod());
-        AdmissionController admission =
-                new AdmissionController(() -> false, ResponseHeaders.of(503));
         server =
-                Server.builder()
-                        .http(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .requestTimeoutMillis(0)
-                        .service(
-                                GrpcService.builder()
-                                        .addService(ServerInterceptors.intercept(kv, transport))
-                                        .useClientTimeoutHeader(false)
-                                        .build(),
-                                transport::decorate,
-                                new UnaryFastPath(kv, admission)::decorate)
-                        .service(
-                                "prefix:/v3/",
-                                new JsonGateway(List.of(kv), 1000, RequestMemoryLimit.none())
-                                        .withWebSockets())
-                        .build();
-        server.start().join();
+                TestHttpServer.start(
+                        ServerInterceptors.intercept(new PairService(), new DeadlineInterceptor()));
     }
 
     @AfterAll
     static void stopServer() {
-        var _ = server.stop();
+        server.close();
     }
 
     @BeforeEach
@@ -111,7 +78,7 @@ final class StreamedMessageTest {
         RELEASED.drainPermits();
         LOADED.set(0);
         channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", server.activeLocalPort())
+                NettyChannelBuilder.forAddress("127.0.0.1", TestHttpServer.port(server))
                         .usePlaintext()
                         .maxInboundMessageSize(Integer.MAX_VALUE)
                         .build();
@@ -123,13 +90,8 @@ final class StreamedMessageTest {
         http.shutdownNow();
     }
 
-    /** Armeria serves the first call of a connection, and the fast path the following ones. */
-    private KVGrpc.KVBlockingStub stub(boolean fastPath) {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-        if (fastPath) {
-            var _ = kv.put(PutRequest.getDefaultInstance());
-        }
-        return kv.withDeadlineAfter(1, TimeUnit.MINUTES);
+    private KVGrpc.KVBlockingStub stub() {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
     private static RangeRequest request(int pairs, int failing) {
@@ -138,7 +100,7 @@ final class StreamedMessageTest {
 
     private HttpRequest.Builder json(String path, String body) {
         return HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + server.activeLocalPort() + path))
+                        URI.create("http://127.0.0.1:" + TestHttpServer.port(server) + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body));
     }
 
@@ -146,23 +108,21 @@ final class StreamedMessageTest {
         assertThat(RELEASED.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void grpcClientReceivesOneMessage(boolean fastPath) throws Exception {
-        assertThat(stub(fastPath).range(request(20, 0))).isEqualTo(whole(20));
+    @Test
+    void grpcClientReceivesOneMessage() throws Exception {
+        assertThat(stub().range(request(20, 0))).isEqualTo(whole(20));
         awaitRelease();
     }
 
     @Test
     void compressedRequestGetsItsResponse() throws Exception {
-        assertThat(stub(true).withCompression("gzip").range(request(20, 0))).isEqualTo(whole(20));
+        assertThat(stub().withCompression("gzip").range(request(20, 0))).isEqualTo(whole(20));
         awaitRelease();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void faultInTheMiddleEndsOnlyThatCall(boolean fastPath) throws Exception {
-        KVGrpc.KVBlockingStub kv = stub(fastPath);
+    @Test
+    void faultInTheMiddleEndsOnlyThatCall() throws Exception {
+        KVGrpc.KVBlockingStub kv = stub();
         assertThatThrownBy(() -> kv.range(request(20, 10)))
                 .hasMessage("UNAVAILABLE: cannot load 10");
         awaitRelease();
@@ -173,8 +133,7 @@ final class StreamedMessageTest {
     @Test
     void streamKeepsTheOrderOfWholeAndStreamedMessages() throws Exception {
         List<RangeResponse> received = new ArrayList<>();
-        stub(false)
-                .rangeStream(request(9, 0))
+        stub().rangeStream(request(9, 0))
                 .forEachRemaining(chunk -> received.add(chunk.getRangeResponse()));
         assertThat(received).containsExactly(whole(1), whole(9), whole(2), whole(9));
         awaitRelease();
@@ -209,7 +168,7 @@ final class StreamedMessageTest {
                         return CompletableFuture.completedFuture(last);
                     }
                 };
-        URI uri = URI.create("ws://127.0.0.1:" + server.activeLocalPort() + "/v3/kv/range");
+        URI uri = URI.create("ws://127.0.0.1:" + TestHttpServer.port(server) + "/v3/kv/range");
         WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
         socket.sendText("{\"limit\":20}", true).join();
         assertThat(message.get(1, TimeUnit.MINUTES))
@@ -286,12 +245,6 @@ final class StreamedMessageTest {
     }
 
     private static final class PairService extends KVGrpc.KVImplBase {
-        @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> out) {
-            out.onNext(PutResponse.getDefaultInstance());
-            out.onCompleted();
-        }
-
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
             streamed(layout(request)).sendTo(out);

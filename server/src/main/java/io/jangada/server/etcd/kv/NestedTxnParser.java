@@ -22,8 +22,7 @@ import java.util.List;
 
 /**
  * Parses gRPC transactions as deep as the store accepts them. Protobuf stops at 100 nested messages
- * by default, and each nested transaction takes two. A fast-path call that does not parse falls
- * back to the gRPC service, so it arrives here too.
+ * by default, and each nested transaction takes two.
  */
 public final class NestedTxnParser {
     /** Each level is a RequestOp and the request in it. */
@@ -61,7 +60,9 @@ public final class NestedTxnParser {
         return deep.build();
     }
 
-    /** Not a {@code PrototypeMarshaller}: Armeria would bypass one and use the default limit. */
+    /**
+     * Not a {@code PrototypeMarshaller}: the transport would bypass one and use the default limit.
+     */
     private static final class DeepMarshaller implements MethodDescriptor.Marshaller<TxnRequest> {
         @Override
         public InputStream stream(TxnRequest request) {

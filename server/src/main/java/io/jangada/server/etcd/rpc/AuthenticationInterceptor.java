@@ -10,7 +10,6 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.gateway.JsonGateway;
 import io.jangada.tls.Names;
 
 import org.jspecify.annotations.Nullable;
@@ -96,7 +95,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String token = token(metadata);
         CallContext context = CallContext.current();
-        if (token == null && certificateAuth && !metadata.containsKey(JsonGateway.GATEWAY_MARKER)) {
+        if (token == null && certificateAuth && !metadata.containsKey(CallContext.GATEWAY_MARKER)) {
             String name = commonName(context.sslSession());
             if (!name.isEmpty()) {
                 context.callerSource = () -> new Caller(name, auth.get().revision());

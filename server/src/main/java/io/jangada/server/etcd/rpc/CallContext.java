@@ -1,24 +1,26 @@
 package io.jangada.server.etcd.rpc;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
-
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
+import io.grpc.Metadata;
+import io.grpc.Status;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 import javax.net.ssl.SSLSession;
 
-/**
- * The context of one call (its threads, client and lifetime), independent of whether it came
- * through Armeria or the fast path.
- */
+/** The context of one call (its threads, client and lifetime), whether it is gRPC or JSON. */
 public abstract class CallContext {
+    /**
+     * The metadata that marks a call from the JSON gateway, as in etcd. Such a call is
+     * authenticated only by its token, never by a certificate.
+     */
+    public static final Metadata.Key<String> GATEWAY_MARKER =
+            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
 
     /** Set on the event loop before the service sees the call. Blocking tasks also read it. */
@@ -39,9 +41,7 @@ public abstract class CallContext {
      * {@link #runInContext}.
      */
     public static CallContext current() {
-        return CURRENT.isBound()
-                ? CURRENT.get()
-                : ArmeriaCallContext.of(ServiceRequestContext.current());
+        return CURRENT.get();
     }
 
     /**
@@ -50,6 +50,20 @@ public abstract class CallContext {
      */
     public void runInContext(Runnable work) {
         ScopedValue.where(CURRENT, this).run(work);
+    }
+
+    <V> V callInContext(Callable<V> work) throws Exception {
+        return ScopedValue.where(CURRENT, this).call(work::call);
+    }
+
+    /** Logs a bug or an exhausted memory in a call, and returns the status that ends the call. */
+    public static Status logFailure(Throwable fault) {
+        System.getLogger(CallContext.class.getName())
+                .log(
+                        System.Logger.Level.ERROR,
+                        "a gRPC call failed with an unexpected exception",
+                        fault);
+        return Status.UNKNOWN;
     }
 
     /** Returns the connection's event loop, which must never block. */
@@ -79,14 +93,6 @@ public abstract class CallContext {
 
     /** Closes the call's connection without waiting for unsent data. Event loop only. */
     public abstract void closeConnection();
-
-    /** Bypasses the handlers of HTTP/2 and TLS, which would first wait to send their farewells. */
-    protected static void closeSocket(Channel channel) {
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        if (first != null) {
-            ChannelFuture _ = first.close();
-        }
-    }
 
     /** Runs {@code action} when the call has ended. Thread-safe. */
     public abstract void whenEnded(Runnable action);

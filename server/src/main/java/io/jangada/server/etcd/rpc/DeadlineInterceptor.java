@@ -6,7 +6,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.concurrent.Future;
@@ -72,7 +71,7 @@ public final class DeadlineInterceptor implements ServerInterceptor {
 
     /** The codes are those of etcd's gateway and of its gRPC server. */
     private static Status malformed(Metadata metadata) {
-        return (metadata.containsKey(JsonGateway.GATEWAY_MARKER)
+        return (metadata.containsKey(CallContext.GATEWAY_MARKER)
                         ? Status.INVALID_ARGUMENT
                         : Status.INTERNAL)
                 .withDescription(

@@ -2,7 +2,6 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -52,12 +51,7 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
             call.close(refused.getStatus(), new Metadata());
         } catch (RuntimeException fault) {
             discard();
-            System.getLogger(HeldCall.class.getName())
-                    .log(
-                            System.Logger.Level.ERROR,
-                            "a gRPC call failed with an unexpected exception",
-                            fault);
-            call.close(Status.UNKNOWN, new Metadata());
+            call.close(CallContext.logFailure(fault), new Metadata());
         }
     }
 

@@ -194,7 +194,7 @@ public enum EtcdError {
     /**
      * Returns the status with which etcd's gRPC server rejects a message above its receive limit.
      */
-    public static Status overReceiveLimit(String size, String limit) {
+    public static Status overReceiveLimit(long size, int limit) {
         return Status.RESOURCE_EXHAUSTED.withDescription(
                 "grpc: received message larger than max (" + size + " vs. " + limit + ")");
     }

@@ -24,7 +24,7 @@ public record WatchMemory(
         long transferBytesMax,
         String advice) {
 
-    /** The heap of one open call, most of it in Armeria and Netty. */
+    /** The heap of one open call, with its stream and a write that needs no reservation. */
     static final int CALL_BYTES = 10 << 10;
 
     /** The heap of one watcher without its keys, if it has its own range and is catching up. */

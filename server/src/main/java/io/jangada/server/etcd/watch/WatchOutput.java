@@ -1,24 +1,14 @@
 package io.jangada.server.etcd.watch;
 
 import io.grpc.ServerCall;
-import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.metrics.GrpcMetricsInterceptor;
+import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /** What a watch stream hands to its transport in one write. */
-sealed interface WatchOutput extends GrpcMetricsInterceptor.MessageBatch
+sealed interface WatchOutput extends MessageBatch
         permits WatchResponseBatch, WatchOutput.Slice, WatchOutput.Streamed {
-
-    /**
-     * Returns the bytes for a gRPC client in a direct buffer, which a socket can send without a
-     * copy. The caller releases it.
-     */
-    ByteBuf encode(ByteBufAllocator allocator);
-
-    /** Sends each response as its own message, for a JSON client. */
-    void sendMessages(ServerCall<?, WatchResponse> call);
 
     /**
      * The next bytes of a gRPC message that is larger than a batch.
@@ -29,12 +19,17 @@ sealed interface WatchOutput extends GrpcMetricsInterceptor.MessageBatch
     @SuppressWarnings("ArrayRecordComponent") // Never modified or compared.
     record Slice(byte[] data, int messages, int bytes) implements WatchOutput {
         @Override
+        public int encodedBytes() {
+            return data.length;
+        }
+
+        @Override
         public ByteBuf encode(ByteBufAllocator allocator) {
             return allocator.directBuffer(data.length).writeBytes(data);
         }
 
         @Override
-        public void sendMessages(ServerCall<?, WatchResponse> call) {
+        public void sendMessages(ServerCall<?, Object> call) {
             throw new IllegalStateException("a slice is for gRPC clients only");
         }
     }
@@ -42,12 +37,17 @@ sealed interface WatchOutput extends GrpcMetricsInterceptor.MessageBatch
     /** A large response that the JSON gateway writes piece by piece. */
     record Streamed(StreamedMessage message) implements WatchOutput {
         @Override
+        public int encodedBytes() {
+            return message.bytes();
+        }
+
+        @Override
         public ByteBuf encode(ByteBufAllocator allocator) {
             throw new IllegalStateException("a gRPC client receives a large response in slices");
         }
 
         @Override
-        public void sendMessages(ServerCall<?, WatchResponse> call) {
+        public void sendMessages(ServerCall<?, Object> call) {
             message.sendTo(call);
         }
 

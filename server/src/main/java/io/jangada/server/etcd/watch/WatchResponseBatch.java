@@ -57,8 +57,13 @@ record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes
     }
 
     @Override
+    public int encodedBytes() {
+        return bytes + messages() * PREFIX_BYTES;
+    }
+
+    @Override
     public ByteBuf encode(ByteBufAllocator allocator) {
-        int size = bytes + messages() * PREFIX_BYTES;
+        int size = encodedBytes();
         ByteBuf frames = allocator.directBuffer(size);
         CodedOutputStream out = CodedOutputStream.newInstance(frames.nioBuffer(0, size));
         try {
@@ -87,7 +92,7 @@ record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes
     }
 
     @Override
-    public void sendMessages(ServerCall<?, WatchResponse> call) {
+    public void sendMessages(ServerCall<?, Object> call) {
         toMessages().forEach(call::sendMessage);
     }
 

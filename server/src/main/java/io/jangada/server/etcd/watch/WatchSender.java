@@ -85,13 +85,8 @@ final class WatchSender {
     /** The message of that transfer that is being written. */
     private @Nullable StreamedMessage writing;
 
-    /** The send buffer reserved for the last write, and for the one before it. */
-    private long lastBufferBytes;
-
-    private long previousBufferBytes;
-
-    /** Whether an empty batch follows the last response; see {@link #pollFlushed}. */
-    private boolean flushRequested;
+    /** The send buffer reserved for the last write. */
+    private long bufferBytes;
 
     /** The memory reserved for the text of the last write to a JSON client. */
     private long jsonBytes;
@@ -133,9 +128,6 @@ final class WatchSender {
         } else if (!checkScheduled && (queue.size() > 0 || jsonBytes > 0)) {
             scheduleCheck();
         }
-        if (lastBufferBytes + previousBufferBytes > 0 && pollFlushed()) {
-            releaseTransport();
-        }
         owner.onDrained();
     }
 
@@ -154,8 +146,9 @@ final class WatchSender {
 
     /** Makes one step while the connection is ready. Returns false if there is none to make. */
     private boolean sendNext() {
+        // A stream is not ready before the connection has sent every write that is counted.
+        releaseTransport();
         if (json) {
-            releaseTransport();
             writing = null;
         }
         Entry first = queue.peek();
@@ -245,15 +238,11 @@ final class WatchSender {
         write(new WatchOutput.Slice(data, completed > 0 ? 1 : 0, completed), size);
     }
 
-    /** The stream is ready, so the connection has sent all but the last write. */
     private void write(WatchOutput output, long bytes) {
-        long counted = json || bytes <= UNCOUNTED_BYTES ? 0 : bytes;
-        if (counted != previousBufferBytes) {
-            memory.sendBuffers().reserve(counted - previousBufferBytes);
+        if (!json && bytes > UNCOUNTED_BYTES) {
+            memory.sendBuffers().reserve(bytes);
+            bufferBytes += bytes;
         }
-        previousBufferBytes = lastBufferBytes;
-        lastBufferBytes = counted;
-        flushRequested = false;
         bytesSinceProgress += bytes;
         if (bytesSinceProgress >= PROGRESS_BYTES) {
             markProgress();
@@ -335,21 +324,6 @@ final class WatchSender {
         }
     }
 
-    /**
-     * The stream is ready again once the connection has taken a response, before it has written it.
-     * It takes an empty batch after that response only after the write.
-     */
-    private boolean pollFlushed() {
-        if (queue.size() > 0 || !out.isReady()) {
-            return false;
-        }
-        if (!flushRequested) {
-            flushRequested = true;
-            out.onNext(WatchResponseBatch.of(List.of()));
-        }
-        return out.isReady();
-    }
-
     private void markProgress() {
         bytesSinceProgress = 0;
         stalledChecks = 0;
@@ -390,12 +364,11 @@ final class WatchSender {
 
     /** Releases the memory of the last writes, which the transport has sent or dropped. */
     void releaseTransport() {
-        if (jsonBytes + lastBufferBytes + previousBufferBytes > 0) {
+        if (jsonBytes + bufferBytes > 0) {
             memory.transfers().release(jsonBytes);
-            memory.sendBuffers().release(lastBufferBytes + previousBufferBytes);
+            memory.sendBuffers().release(bufferBytes);
             jsonBytes = 0;
-            lastBufferBytes = 0;
-            previousBufferBytes = 0;
+            bufferBytes = 0;
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.jangada.server.etcd.watch;
 
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.kv.auth.Guard;
 import io.jangada.server.etcd.rpc.CallContext;
@@ -15,6 +19,12 @@ import io.jangada.server.etcd.rpc.ServiceLimits;
  * of watchers.
  */
 public final class WatchService implements BindableService {
+    /** The responses are batches, which the transports encode without a marshaller. */
+    @SuppressWarnings("unchecked")
+    private static final MethodDescriptor<WatchRequest, WatchOutput> WATCH =
+            (MethodDescriptor<WatchRequest, WatchOutput>)
+                    (MethodDescriptor<WatchRequest, ?>) WatchGrpc.getWatchMethod();
+
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
@@ -33,7 +43,14 @@ public final class WatchService implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return WatchBatchTransport.of(this::watch);
+        ServiceDescriptor watch = WatchGrpc.getServiceDescriptor();
+        return ServerServiceDefinition.builder(
+                        ServiceDescriptor.newBuilder(watch.getName())
+                                .setSchemaDescriptor(watch.getSchemaDescriptor())
+                                .addMethod(WATCH)
+                                .build())
+                .addMethod(WATCH, ServerCalls.asyncBidiStreamingCall(this::watch))
+                .build();
     }
 
     private StreamObserver<WatchRequest> watch(StreamObserver<WatchOutput> out) {

@@ -3,10 +3,6 @@ package io.jangada.server.etcd.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
@@ -26,6 +22,7 @@ import io.jangada.node.ImageOutcome;
 import io.jangada.node.Loader;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
+import io.jangada.server.FakeCallContext;
 import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.state.ServerStateMachine;
@@ -243,11 +240,7 @@ class BackupSenderTest {
     private static FakeClient send(BackupSender backups, BackupFormat format, int allowed) {
         FakeClient client = new FakeClient();
         client.allowed = allowed;
-        ServiceRequestContext call =
-                ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/snapshot"));
-        try (var _ = call.push()) {
-            backups.send(format, client);
-        }
+        new FakeCallContext().runInContext(() -> backups.send(format, client));
         return client;
     }
 

@@ -2,14 +2,10 @@ package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.util.SafeCloseable;
-import com.linecorp.armeria.server.ServiceRequestContext;
-
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
@@ -19,6 +15,7 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
+import io.jangada.server.FakeCallContext;
 import io.jangada.server.etcd.state.AuthTokens;
 
 import org.jspecify.annotations.Nullable;
@@ -60,24 +57,16 @@ final class AuthenticationInterceptorTest {
      * when the call has been resumed.
      */
     private void callWithToken(String token, Runnable meanwhile) throws Exception {
-        ServiceRequestContext context =
-                ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/"));
+        CallContext context = new FakeCallContext();
         Metadata metadata = new Metadata();
         metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-        try (SafeCloseable _ = context.push()) {
-            ServerCall.Listener<RangeRequest> listener =
-                    authentication.interceptCall(
-                            call,
-                            metadata,
-                            (_, _) -> {
-                                serviceEvents.add(
-                                        AuthenticationInterceptor.caller(
-                                                        ArmeriaCallContext.of(context))
-                                                .name());
-                                return new RecordingListener();
-                            });
-            context.eventLoop().submit(listener::onReady).get(20, TimeUnit.SECONDS);
-        }
+        ServerCallHandler<RangeRequest, RangeResponse> service =
+                (_, _) -> {
+                    serviceEvents.add(AuthenticationInterceptor.caller(context).name());
+                    return new RecordingListener();
+                };
+        Runnable start = () -> authentication.interceptCall(call, metadata, service).onReady();
+        context.eventLoop().submit(() -> context.runInContext(start)).get(20, TimeUnit.SECONDS);
         meanwhile.run();
         while (!pendingReads.isEmpty()) {
             pendingReads.remove().accept(read);

@@ -1,0 +1,72 @@
+package io.jangada.server.etcd.rpc;
+
+import io.jangada.server.http.HttpExchange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+import javax.net.ssl.SSLSession;
+
+/** The context of a call that an HTTP exchange carries. Its executors run tasks in this context. */
+public final class ExchangeCallContext extends CallContext {
+    private final HttpExchange exchange;
+    private final boolean json;
+    private final ScheduledExecutorService eventLoop;
+
+    /**
+     * @param json whether the call came through the JSON gateway
+     */
+    public ExchangeCallContext(HttpExchange exchange, boolean json) {
+        this.exchange = exchange;
+        this.json = json;
+        this.eventLoop = new CallEventLoop(this, exchange.eventLoop());
+    }
+
+    @Override
+    public ScheduledExecutorService eventLoop() {
+        return eventLoop;
+    }
+
+    @Override
+    public Executor blockingExecutor() {
+        return task -> exchange.blockingExecutor().execute(() -> runInContext(task));
+    }
+
+    @Override
+    public InetAddress clientAddress() {
+        return exchange.clientAddress();
+    }
+
+    @Override
+    public @Nullable SSLSession sslSession() {
+        return exchange.sslSession();
+    }
+
+    @Override
+    public boolean isJson() {
+        return json;
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return exchange.hasEnded();
+    }
+
+    @Override
+    public void reset() {
+        exchange.reset();
+    }
+
+    @Override
+    public void closeConnection() {
+        exchange.closeConnection();
+    }
+
+    @Override
+    public void whenEnded(Runnable action) {
+        exchange.whenEnded(action);
+    }
+}

@@ -1,0 +1,166 @@
+package io.jangada.server.frontend;
+
+import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.admission.RequestMemoryLimit;
+import io.jangada.server.config.HttpConfig;
+import io.jangada.server.config.MemberUrl;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.etcd.Services;
+import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.grpc.GrpcHandler;
+import io.jangada.server.http.EventLoops;
+import io.jangada.server.http.FileDescriptorBudget;
+import io.jangada.server.http.HttpHandler;
+import io.jangada.server.http.HttpServer;
+import io.jangada.server.http.RouteHandler;
+import io.jangada.server.http.ServerTlsConfigurer;
+import io.jangada.server.memory.MemoryBudget;
+import io.jangada.tls.Tls;
+import io.jangada.transport.Address;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.ssl.SslContext;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The servers that accept clients. gRPC and plain HTTP share the client URLs, unless HTTP has its
+ * own. Metrics and health can have additional URLs.
+ */
+public final class ClientFrontend implements AutoCloseable {
+    /** How long calls in flight may take to finish when this member stops. */
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
+
+    private final ServerConfig config;
+    private final AdmissionController admission;
+    private final List<HttpServer> servers = new ArrayList<>();
+
+    private ClientFrontend(ServerConfig config, AdmissionController admission) {
+        this.config = config;
+        this.admission = admission;
+    }
+
+    /** Binds all client ports and starts serving. */
+    public static ClientFrontend start(
+            ServerConfig config,
+            Services services,
+            AdmissionController admission,
+            Map<String, RouteHandler> healthEndpoints)
+            throws StartupException {
+        RequestMemoryLimit requestMemory =
+                RequestMemoryLimit.of(MemoryBudget.current().heapBytes(), services.heapPool());
+        JsonGateway gateway =
+                new JsonGateway(services.forJson(), config.receiveBytesMax(), requestMemory);
+        Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints);
+        List<MemberUrl> httpUrls = config.http().urls();
+        GrpcHandler grpc =
+                new GrpcHandler(
+                        services.forGrpc(),
+                        config.receiveBytesMax(),
+                        requestMemory,
+                        admission,
+                        httpUrls.isEmpty() ? http : new Router(Map.of()));
+        admission.monitor(EventLoops.connections());
+        ClientFrontend frontend = new ClientFrontend(config, admission);
+        try {
+            frontend.serve("listen-client-urls", config.listenClientUrls(), grpc);
+            frontend.serve("listen-client-http-urls", httpUrls, http);
+            frontend.serve(
+                    "listen-metrics-urls", config.listenMetricsUrls(), new Router(healthEndpoints));
+        } catch (StartupException refused) {
+            frontend.close();
+            throw refused;
+        }
+        return frontend;
+    }
+
+    /** Returns the health endpoints and the JSON gateway, behind the CORS policy. */
+    private static Router plainHttpRoutes(
+            HttpConfig settings, JsonGateway gateway, Map<String, RouteHandler> healthEndpoints) {
+        Map<String, RouteHandler> routes = new HashMap<>(healthEndpoints);
+        if (settings.gatewayEnabled()) {
+            RouteHandler json = gateway.withWebSockets();
+            routes.put("/v3/*", json);
+            routes.put("/v3beta/*", json);
+        }
+        // The root has no content, but load balancers send OPTIONS to it as a health check.
+        routes.put("/", (exchange, _) -> exchange.respond(HttpResponseStatus.NOT_FOUND));
+        CorsPolicy cors = new CorsPolicy(settings.allowedOrigins(), settings.allowedHosts());
+        routes.replaceAll((_, route) -> cors.decorate(route));
+        return new Router(routes);
+    }
+
+    private void serve(String flag, List<MemberUrl> urls, HttpHandler handler)
+            throws StartupException {
+        if (urls.isEmpty()) {
+            return;
+        }
+        HttpServer server =
+                new HttpServer(
+                        new HttpServer.Settings(
+                                FileDescriptorBudget.clientConnectionsMax(
+                                        config.clientServerCount()),
+                                config.streamsMax(),
+                                config.keepaliveInterval()),
+                        handler);
+        servers.add(server);
+        try {
+            for (HttpServer.Port port : ports(flag, urls)) {
+                server.listen(port);
+            }
+        } catch (IOException failed) {
+            throw new StartupException("cannot listen on " + MemberUrl.join(urls), failed);
+        }
+    }
+
+    /** URLs with the same address share one port, which then serves the scheme of each. */
+    private List<HttpServer.Port> ports(String flag, List<MemberUrl> urls)
+            throws StartupException, IOException {
+        Tls tls = config.security().clients();
+        SslContext context =
+                tls != null && urls.stream().anyMatch(MemberUrl::isTls)
+                        ? ServerTlsConfigurer.newContext(tls)
+                        : null;
+        List<HttpServer.Port> ports = new ArrayList<>();
+        for (MemberUrl url : urls) {
+            SocketAddress address = socketAddress(url.prepareToListen(flag));
+            boolean anyPort = address instanceof InetSocketAddress inet && inet.getPort() == 0;
+            int same = ports.stream().map(HttpServer.Port::address).toList().indexOf(address);
+            if (anyPort || same < 0) {
+                ports.add(new HttpServer.Port(address, !url.isTls(), url.isTls() ? context : null));
+            } else if (url.isTls() == ports.get(same).plaintext()) {
+                ports.set(same, new HttpServer.Port(address, true, context));
+            }
+        }
+        return ports;
+    }
+
+    private static SocketAddress socketAddress(Address address) {
+        String path = address.socketPath();
+        return path == null ? address.socket() : UnixDomainSocketAddress.of(path);
+    }
+
+    /** The bound internet addresses of the client URLs, in the order in which they were bound. */
+    public List<InetSocketAddress> addresses() {
+        return servers.getFirst().addresses();
+    }
+
+    /** Stops accepting connections, tells the clients to leave, and waits for their calls. */
+    @Override
+    public void close() {
+        long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
+        servers.forEach(HttpServer::startDraining);
+        servers.forEach(server -> server.awaitDrained(deadlineNanos));
+        admission.close();
+        servers.forEach(HttpServer::close);
+        servers.forEach(server -> server.awaitDrained(deadlineNanos + SHUTDOWN_GRACE.toNanos()));
+    }
+}

@@ -1,0 +1,243 @@
+package io.jangada.server.grpc;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Decompressor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.ExchangeCallContext;
+import io.jangada.server.http.HttpExchange;
+import io.jangada.server.streaming.MessageBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One gRPC call, between its exchange and its service. The service may call it on any thread, one
+ * at a time. The service's listener is called on the event loop, in the call's context.
+ */
+final class GrpcCall extends ServerCall<Object, Object> {
+    /** A stream is ready while less than this waits for the socket. */
+    static final int READY_BYTES = 4 << 10;
+
+    /** The memory that a waiting message takes besides its bytes. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 256;
+
+    private static final Listener<Object> NO_LISTENER = new Listener<>() {};
+
+    private final HttpExchange exchange;
+    private final CallContext context;
+    private final ServerMethodDefinition<Object, Object> method;
+    private final boolean singleResponse;
+    private final AdmissionController.Permit permit;
+    private final GrpcRequestReader reader;
+    private final GrpcResponseWriter writer;
+    private final AtomicLong unsentBytes = new AtomicLong();
+
+    /** Whether the service has closed the call, or the call was cancelled. */
+    private volatile boolean closed;
+
+    private volatile boolean cancelled;
+
+    // A single response is held until the status is known. Used by the responding thread.
+    private @Nullable Metadata heldHeaders;
+    private @Nullable Object heldResponse;
+
+    // Owned by the event loop.
+    private Listener<Object> listener = NO_LISTENER;
+    private boolean starting;
+
+    GrpcCall(
+            HttpExchange exchange,
+            ServerMethodDefinition<Object, Object> method,
+            AdmissionController.Permit permit,
+            GrpcRequestReader.Limits limits,
+            @Nullable Decompressor decompressor) {
+        this.exchange = exchange;
+        this.context = new ExchangeCallContext(exchange, false);
+        this.method = method;
+        this.singleResponse = method.getMethodDescriptor().getType().serverSendsOneMessage();
+        this.permit = permit;
+        this.reader =
+                new GrpcRequestReader(
+                        this, exchange, method.getMethodDescriptor(), limits, decompressor);
+        this.writer = new GrpcResponseWriter(exchange);
+    }
+
+    void start() {
+        exchange.body().read(reader);
+        exchange.whenEnded(this::onEnded);
+        starting = true;
+        runService(() -> {
+            Metadata metadata = GrpcHeaders.toMetadata(exchange.headers());
+            listener = method.getServerCallHandler().startCall(this, metadata);
+            if (!singleResponse) {
+                listener.onReady();
+            }
+        });
+        starting = false;
+    }
+
+    void onRequestSize(int bytes) {
+        permit.setRequestBytes(bytes);
+    }
+
+    void onRequest(Object request) {
+        if (!closed) {
+            runService(() -> listener.onMessage(request));
+        }
+    }
+
+    void onHalfClose() {
+        if (!closed) {
+            runService(listener::onHalfClose);
+        }
+    }
+
+    private void runService(Runnable step) {
+        try {
+            context.runInContext(step);
+        } catch (StatusRuntimeException rejected) {
+            abort(rejected.getStatus());
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            abort(CallContext.logFailure(fault));
+        }
+    }
+
+    /** Ends the call with {@code status}, unless it is closed. The service sees a cancellation. */
+    void abort(Status status) {
+        if (closed) {
+            reader.close();
+            return;
+        }
+        closed = true;
+        cancelled = true;
+        release();
+        exchange.runInOrder(() -> writer.close(status, new Metadata()));
+        notifyEnd();
+    }
+
+    private void onEnded() {
+        if (!closed) {
+            closed = true;
+            cancelled = true;
+        }
+        release();
+        notifyEnd();
+    }
+
+    private void notifyEnd() {
+        Listener<Object> last = listener;
+        listener = NO_LISTENER;
+        runService(cancelled ? last::onCancel : last::onComplete);
+    }
+
+    private void release() {
+        permit.release();
+        reader.close();
+    }
+
+    @Override
+    public void request(int messages) {
+        if (exchange.eventLoop().inEventLoop() && starting) {
+            reader.addDemand(messages); // Nothing has arrived yet.
+            return;
+        }
+        // In a task of its own, so that no request is delivered while another is being handled.
+        exchange.eventLoop()
+                .execute(() -> {
+                    reader.addDemand(messages);
+                    reader.resume();
+                });
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+        if (singleResponse) {
+            heldHeaders = headers;
+            return;
+        }
+        exchange.runInOrder(() -> {
+            // A call counts only until its response starts, so that a slow reader does not block
+            // other clients.
+            permit.release();
+            reader.releaseMemory();
+            writer.writeHeaders(headers);
+        });
+    }
+
+    @Override
+    public void sendMessage(Object message) {
+        if (closed) {
+            GrpcResponseWriter.drop(message);
+        } else if (singleResponse) {
+            heldResponse = message;
+        } else {
+            long bytes = MESSAGE_OVERHEAD_BYTES + sizeOf(message);
+            unsentBytes.addAndGet(bytes);
+            exchange.runInOrder(() -> writer.writeMessage(message, () -> onSent(bytes)));
+        }
+    }
+
+    private static long sizeOf(Object message) {
+        return switch (message) {
+            case MessageLite whole -> whole.getSerializedSize();
+            case MessageBatch batch -> batch.encodedBytes();
+            default -> READY_BYTES;
+        };
+    }
+
+    private void onSent(long bytes) {
+        long unsent = unsentBytes.addAndGet(-bytes);
+        boolean becameReady = unsent < READY_BYTES && unsent + bytes >= READY_BYTES;
+        if ((becameReady || unsent == 0) && !closed) {
+            runService(listener::onReady);
+        }
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        Metadata headers = heldHeaders;
+        Object response = heldResponse;
+        heldResponse = null; // It may be large, and the client may read its copy slowly.
+        if (closed) {
+            GrpcResponseWriter.drop(response);
+            return;
+        }
+        closed = true;
+        exchange.runInOrder(() -> {
+            release();
+            if (status.isOk() && headers != null && response != null) {
+                writer.writeHeaders(headers);
+            }
+            if (status.isOk() && response != null) {
+                writer.writeMessage(response, null);
+            } else {
+                GrpcResponseWriter.drop(response);
+            }
+            writer.close(status, trailers);
+        });
+    }
+
+    @Override
+    public boolean isReady() {
+        return !closed && unsentBytes.get() < READY_BYTES;
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return cancelled;
+    }
+
+    @Override
+    public MethodDescriptor<Object, Object> getMethodDescriptor() {
+        return method.getMethodDescriptor();
+    }
+}

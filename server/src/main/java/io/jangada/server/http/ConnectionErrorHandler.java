@@ -1,0 +1,27 @@
+package io.jangada.server.http;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+
+/** Closes a connection after an error. It warns only of errors that a client cannot cause. */
+final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
+    private static final System.Logger LOG =
+            System.getLogger(ConnectionErrorHandler.class.getName());
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        boolean causedByClient =
+                cause instanceof IOException
+                        || (cause instanceof DecoderException
+                                && !(cause.getCause() instanceof Error));
+        LOG.log(
+                causedByClient ? Level.DEBUG : Level.WARNING,
+                "closing the connection from " + context.channel().remoteAddress(),
+                cause);
+        ClientConnection.closeSocket(context.channel());
+    }
+}

@@ -1,0 +1,84 @@
+package io.jangada.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.concurrent.Future;
+
+/** An exchange on one HTTP/2 stream. It ends when the stream closes. */
+final class Http2Exchange extends HttpExchange {
+    private final Http2Handler http2;
+    private final ChannelHandlerContext context;
+    private final Http2Stream stream;
+
+    Http2Exchange(
+            ClientConnection connection,
+            Http2Headers headers,
+            Http2Handler http2,
+            ChannelHandlerContext context,
+            Http2Stream stream) {
+        super(connection, headers);
+        this.http2 = http2;
+        this.context = context;
+        this.stream = stream;
+    }
+
+    @Override
+    public boolean isHttp2() {
+        return true;
+    }
+
+    @Override
+    Future<?> sendHeaders(Http2Headers response, boolean last) {
+        // Netty resets a stream by itself after a protocol error.
+        return stream.isResetSent()
+                ? context.newSucceededFuture()
+                : http2.encoder()
+                        .writeHeaders(
+                                context, stream.id(), response, 0, last, context.newPromise());
+    }
+
+    @Override
+    Future<?> sendData(ByteBuf data, boolean last) {
+        return http2.encoder().writeData(context, stream.id(), data, 0, last, context.newPromise());
+    }
+
+    /** Tells a client that is still sending to stop, as in RFC 9113, section 8.1. */
+    @Override
+    void onLastWrite(Future<?> written) {
+        if (!body.isComplete()) {
+            Future<?> _ =
+                    written.addListener(_ -> {
+                        if (written.isSuccess() && !body.isComplete() && !hasEnded()) {
+                            reset(Http2Error.NO_ERROR);
+                        }
+                    });
+        }
+    }
+
+    @Override
+    void sendReset() {
+        reset(Http2Error.CANCEL);
+    }
+
+    private void reset(Http2Error error) {
+        ChannelFuture _ =
+                http2.resetStream(context, stream.id(), error.code(), context.newPromise());
+        connection.scheduleFlush();
+    }
+
+    @Override
+    void onBacklogRead(int bytes) {
+        try {
+            if (http2.decoder().flowController().consumeBytes(stream, bytes)) {
+                connection.scheduleFlush();
+            }
+        } catch (Http2Exception overdrawn) {
+            http2.onError(context, false, overdrawn);
+        }
+    }
+}

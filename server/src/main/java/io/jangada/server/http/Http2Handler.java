@@ -1,0 +1,242 @@
+package io.jangada.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2EventAdapter;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves one HTTP/2 connection: turns each stream into an {@link HttpExchange}. Framing, header
+ * compression and flow control are Netty's. Owned by the connection's event loop.
+ */
+final class Http2Handler extends Http2ConnectionHandler {
+    private static final int STREAM_WINDOW_BYTES = 1 << 20;
+
+    /** Larger than a stream's, so that one paused request does not stop the others. */
+    private static final int CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES + (64 << 10);
+
+    /**
+     * The limit on stream resets per window. A client cancels every call that times out, and
+     * closing its connection would leave the outcome of its other calls unknown. A higher rate is a
+     * rapid reset attack (CVE-2023-44487).
+     */
+    private static final int RESETS_MAX = 10_000;
+
+    private static final int RESETS_WINDOW_SECONDS = 10;
+
+    /**
+     * Reading stops while this much waits for the socket. Flow control does not cover headers, so a
+     * client that reads nothing could otherwise fill the memory with its error responses.
+     */
+    private static final int UNSENT_BYTES_MAX = 1 << 20;
+
+    private final ClientConnection client;
+    private final Http2Connection.PropertyKey exchangeKey;
+
+    private Http2Handler(
+            Http2ConnectionDecoder decoder,
+            Http2ConnectionEncoder encoder,
+            Http2Settings settings,
+            ClientConnection client) {
+        super(decoder, encoder, settings);
+        this.client = client;
+        this.exchangeKey = connection().newKey();
+        StreamListener listener = new StreamListener();
+        decoder.frameListener(listener);
+        connection().addListener(listener);
+    }
+
+    /** Returns the handlers of a new connection, in the order of the pipeline. */
+    static List<ChannelHandler> newHandlers(ClientConnection client, HttpServer.Settings settings) {
+        Http2Handler http2 = new Builder(client).build(settings.streamsMax());
+        long idleMillis = settings.keepaliveInterval().toMillis();
+        return idleMillis == 0
+                ? List.of(http2)
+                : List.of(new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS), http2);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        super.handlerAdded(context);
+        decoder()
+                .flowController()
+                .incrementWindowSize(
+                        connection().connectionStream(),
+                        CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
+        if (context.channel().isWritable()) {
+            context.channel().config().setAutoRead(true);
+        }
+        super.channelWritabilityChanged(context);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event == ClientConnection.Event.DRAIN) {
+            drain(context);
+        } else if (event instanceof IdleStateEvent idle && idle.isFirst()) {
+            ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
+            client.scheduleFlush();
+        } else if (event instanceof IdleStateEvent) {
+            ClientConnection.closeSocket(context.channel());
+        } else {
+            super.userEventTriggered(context, event);
+        }
+    }
+
+    /**
+     * Shuts down in two steps, as in RFC 9113, section 6.8. The first GOAWAY still admits every
+     * request that the client sent before it received that frame.
+     */
+    private void drain(ChannelHandlerContext context) {
+        sendGoAway(context, Integer.MAX_VALUE);
+        Runnable close =
+                () -> {
+                    if (context.channel().isActive()) {
+                        sendGoAway(context, connection().remote().lastStreamCreated());
+                        ChannelFuture _ = context.channel().close(); // waits for the streams
+                    }
+                };
+        Future<?> _ =
+                context.executor()
+                        .schedule(close, ClientConnection.DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
+        ChannelFuture _ =
+                goAway(
+                        context,
+                        lastStreamId,
+                        Http2Error.NO_ERROR.code(),
+                        Unpooled.EMPTY_BUFFER,
+                        context.newPromise());
+        client.scheduleFlush();
+    }
+
+    /** Frames that were under way when their stream closed are normal, and need no answer. */
+    @Override
+    protected void onStreamError(
+            ChannelHandlerContext context,
+            boolean outbound,
+            Throwable cause,
+            Http2Exception.StreamException error) {
+        Http2Stream stream = connection().stream(error.streamId());
+        boolean closed = stream == null || stream.state() == Http2Stream.State.CLOSED;
+        if (!closed || error.error() != Http2Error.STREAM_CLOSED) {
+            super.onStreamError(context, outbound, cause, error);
+        }
+    }
+
+    private final class StreamListener extends Http2EventAdapter {
+        /** Netty reports all headers through this overload. */
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext context,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean endOfStream) {
+            Http2Stream stream = connection().stream(id);
+            Http2Exchange exchange = stream.getProperty(exchangeKey);
+            if (exchange == null) {
+                exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
+                stream.setProperty(exchangeKey, exchange);
+                exchange.start();
+            }
+            if (endOfStream) {
+                exchange.body.receiveEnd();
+            }
+            if (context.channel().bytesBeforeWritable() > UNSENT_BYTES_MAX) {
+                context.channel().config().setAutoRead(false);
+            }
+        }
+
+        @Override
+        public int onDataRead(
+                ChannelHandlerContext context,
+                int id,
+                ByteBuf data,
+                int padding,
+                boolean endOfStream) {
+            int consumed = data.readableBytes() + padding;
+            if (connection().stream(id).getProperty(exchangeKey)
+                    instanceof Http2Exchange exchange) {
+                consumed -= exchange.body.receive(data);
+                if (endOfStream) {
+                    exchange.body.receiveEnd();
+                }
+            }
+            return consumed;
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            if (stream.getProperty(exchangeKey) instanceof Http2Exchange exchange) {
+                exchange.end();
+            }
+        }
+    }
+
+    private static final class Builder
+            extends AbstractHttp2ConnectionHandlerBuilder<Http2Handler, Builder> {
+        private final ClientConnection client;
+
+        Builder(ClientConnection client) {
+            this.client = client;
+        }
+
+        Http2Handler build(long streamsMax) {
+            Http2Connection streams = new DefaultHttp2Connection(true);
+            // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
+            streams.remote()
+                    .flowController(
+                            new DefaultHttp2RemoteFlowController(
+                                    streams, new UniformStreamByteDistributor(streams)));
+            return connection(streams)
+                    .initialSettings(
+                            new Http2Settings()
+                                    .initialWindowSize(STREAM_WINDOW_BYTES)
+                                    .maxConcurrentStreams(streamsMax)
+                                    .maxHeaderListSize(ClientConnection.HEADER_BYTES_MAX))
+                    .decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
+                    .encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
+                    .build();
+        }
+
+        @Override
+        protected Http2Handler build(
+                Http2ConnectionDecoder decoder,
+                Http2ConnectionEncoder encoder,
+                Http2Settings settings) {
+            return new Http2Handler(decoder, encoder, settings, client);
+        }
+    }
+}

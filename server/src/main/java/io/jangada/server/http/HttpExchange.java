@@ -1,0 +1,265 @@
+package io.jangada.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLSession;
+
+/**
+ * One request and its response, over HTTP/1.1 or HTTP/2. Headers have the form of HTTP/2 in both.
+ * Owned by the connection's event loop, unless a method says otherwise.
+ */
+public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
+    public static final String TEXT = "text/plain; charset=utf-8";
+    public static final String JSON = "application/json";
+
+    final ClientConnection connection;
+    final RequestBody body = new RequestBody(this);
+
+    private final Http2Headers headers;
+    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    private final AtomicInteger queuedTasks = new AtomicInteger();
+    private @Nullable Http2Headers extraResponseHeaders;
+
+    /** Whether the response was finished or abandoned, so that nothing more is written. */
+    private boolean responseClosed;
+
+    HttpExchange(ClientConnection connection, Http2Headers headers) {
+        this.connection = connection;
+        this.headers = headers;
+    }
+
+    /** Returns the request's headers, whose names are in lower case. */
+    public final Http2Headers headers() {
+        return headers;
+    }
+
+    /** Returns the first value of a header, by its name in lower case. */
+    public final @Nullable String header(CharSequence name) {
+        CharSequence value = headers.get(name);
+        return value == null ? null : value.toString();
+    }
+
+    public final String method() {
+        return String.valueOf(headers.method());
+    }
+
+    /** Returns the path and the query as the client sent them. */
+    public final String target() {
+        return String.valueOf(headers.path());
+    }
+
+    /** Returns the request's body, which is discarded unless the handler reads it at once. */
+    public final RequestBody body() {
+        return body;
+    }
+
+    public abstract boolean isHttp2();
+
+    public final EventLoop eventLoop() {
+        return connection.channel.eventLoop();
+    }
+
+    public final Executor blockingExecutor() {
+        return connection.blockingExecutor;
+    }
+
+    public final ByteBufAllocator allocator() {
+        return connection.channel.alloc();
+    }
+
+    /** Returns the loopback address for a client on a Unix domain socket. */
+    public final InetAddress clientAddress() {
+        return connection.address;
+    }
+
+    /** Returns null if the connection does not use TLS. */
+    public final @Nullable SSLSession sslSession() {
+        return connection.sslSession();
+    }
+
+    /**
+     * Runs {@code task} on the event loop, after the tasks that were passed earlier, and at once if
+     * that is possible. Thread-safe.
+     */
+    public final void runInOrder(Runnable task) {
+        if (queuedTasks.get() == 0 && eventLoop().inEventLoop()) {
+            task.run();
+            return;
+        }
+        queuedTasks.incrementAndGet();
+        eventLoop()
+                .execute(() -> {
+                    queuedTasks.decrementAndGet();
+                    runGuarded(task);
+                });
+    }
+
+    /** Adds a header to whichever response follows. */
+    public final void addResponseHeader(CharSequence name, String value) {
+        if (extraResponseHeaders == null) {
+            extraResponseHeaders = new DefaultHttp2Headers();
+        }
+        extraResponseHeaders.add(name, value);
+    }
+
+    /** Sends a whole response whose text is the status. Thread-safe. */
+    public final void respond(HttpResponseStatus status) {
+        respond(status, TEXT, status.toString());
+    }
+
+    /** Sends a whole response. Thread-safe. */
+    public final void respond(HttpResponseStatus status, String contentType, String text) {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        Http2Headers response =
+                new DefaultHttp2Headers()
+                        .status(status.codeAsText())
+                        .add(HttpHeaderNames.CONTENT_TYPE, contentType)
+                        .addInt(HttpHeaderNames.CONTENT_LENGTH, content.length);
+        runInOrder(() -> {
+            writeHeaders(response, false);
+            Future<?> _ = writeData(Unpooled.wrappedBuffer(content), true);
+        });
+    }
+
+    /** Writes the response's headers or, over HTTP/2 and after its data, its trailers. */
+    public final void writeHeaders(Http2Headers response, boolean last) {
+        if (responseClosed) {
+            return;
+        }
+        Http2Headers extra = extraResponseHeaders;
+        extraResponseHeaders = null;
+        afterWrite(sendHeaders(extra == null ? response : extra.add(response), last), last);
+    }
+
+    /**
+     * Writes a part of the response's body, which is one chunk in HTTP/1.1, and releases {@code
+     * data}. The result succeeds when the socket has taken it, and fails if the client has gone.
+     */
+    public final Future<?> writeData(ByteBuf data, boolean last) {
+        if (responseClosed) {
+            data.release();
+            return eventLoop().newFailedFuture(new ClosedChannelException());
+        }
+        if (isHead()) {
+            data.skipBytes(data.readableBytes());
+        }
+        Future<?> written = sendData(data, last);
+        afterWrite(written, last);
+        return written;
+    }
+
+    final boolean isHead() {
+        return method().equals("HEAD");
+    }
+
+    private void afterWrite(Future<?> written, boolean last) {
+        connection.scheduleFlush();
+        if (last) {
+            responseClosed = true;
+            body.discard();
+            onLastWrite(written);
+        }
+    }
+
+    /**
+     * Switches the connection to the WebSocket protocol, or responds with an error. The exchange
+     * then lasts as long as the connection.
+     *
+     * @param subprotocol the subprotocol to accept if the client offers it
+     */
+    public void upgradeToWebSocket(
+            String subprotocol, int frameBytesMax, Consumer<WebSocket> onOpen) {
+        respond(HttpResponseStatus.BAD_REQUEST, TEXT, "a WebSocket requires HTTP/1.1\n");
+    }
+
+    /** Drops what is unsent of the response. HTTP/1.1 can do so only by closing the connection. */
+    public final void reset() {
+        if (!hasEnded()) {
+            responseClosed = true;
+            body.discard();
+            sendReset();
+        }
+    }
+
+    /** Closes the connection without waiting for unsent data. */
+    public final void closeConnection() {
+        ClientConnection.closeSocket(connection.channel);
+    }
+
+    /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
+    public final boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Runs {@code action} when the exchange has ended. Thread-safe. */
+    public final void whenEnded(Runnable action) {
+        CompletableFuture<?> _ = ended.thenRun(() -> runGuarded(action));
+    }
+
+    abstract Future<?> sendHeaders(Http2Headers response, boolean last);
+
+    abstract Future<?> sendData(ByteBuf data, boolean last);
+
+    abstract void onLastWrite(Future<?> written);
+
+    abstract void sendReset();
+
+    /**
+     * Called when the handler has read bytes that had to wait, so that the client may send more.
+     */
+    abstract void onBacklogRead(int bytes);
+
+    final void start() {
+        try {
+            connection.handler.handle(this);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+    }
+
+    final void end() {
+        responseClosed = true;
+        body.discard();
+        ended.complete(null);
+    }
+
+    private void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+    }
+
+    /** A bug in a handler ends its own request, and not the others of an HTTP/2 connection. */
+    final void fail(Throwable fault) {
+        log(fault);
+        reset();
+    }
+
+    static void log(Throwable fault) {
+        System.getLogger(HttpExchange.class.getName())
+                .log(
+                        System.Logger.Level.ERROR,
+                        "a request failed with an unexpected exception",
+                        fault);
+    }
+}

@@ -1,0 +1,104 @@
+package io.jangada.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Recognizes TLS, HTTP/2 and HTTP/1.1 by a connection's first bytes, and replaces itself with the
+ * handlers of that protocol. As in etcd, a request to upgrade from HTTP/1.1 to HTTP/2 is ignored.
+ */
+final class ProtocolDetector extends ByteToMessageDecoder {
+    /**
+     * A client has this long to send the bytes that identify its protocol, and as long again for
+     * its TLS handshake. Silent clients would otherwise use up the connection limit.
+     */
+    private static final long TIMEOUT_SECONDS = 10;
+
+    private static final byte TLS_HANDSHAKE_RECORD = 22;
+
+    /** The first four bytes of HTTP/2's connection preface. */
+    private static final int HTTP2_PREFACE = 'P' << 24 | 'R' << 16 | 'I' << 8 | ' ';
+
+    private final ClientConnection connection;
+    private final HttpServer.Settings settings;
+    private final boolean plaintext;
+    private final @Nullable SslContext tls;
+    private @Nullable Future<?> timer;
+
+    ProtocolDetector(
+            ClientConnection connection,
+            HttpServer.Settings settings,
+            boolean plaintext,
+            @Nullable SslContext tls) {
+        this.connection = connection;
+        this.settings = settings;
+        this.plaintext = plaintext;
+        this.tls = tls;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (connection.tls == null) {
+            timer =
+                    context.executor()
+                            .schedule(
+                                    () -> ClientConnection.closeSocket(context.channel()),
+                                    TIMEOUT_SECONDS,
+                                    TimeUnit.SECONDS);
+        }
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        boolean startsTls = in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD;
+        if (tls != null && (startsTls || !plaintext)) {
+            SslHandler handler = tls.newHandler(context.alloc());
+            handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            connection.tls = handler;
+            replaceWith(
+                    context,
+                    List.of(handler, new ProtocolDetector(connection, settings, true, null)));
+        } else if (in.readableBytes() >= Integer.BYTES) {
+            replaceWith(
+                    context,
+                    in.getInt(in.readerIndex()) == HTTP2_PREFACE
+                            ? Http2Handler.newHandlers(connection, settings)
+                            : Http1Handler.newHandlers(connection));
+        }
+    }
+
+    private void replaceWith(ChannelHandlerContext context, List<ChannelHandler> handlers) {
+        for (ChannelHandler handler : handlers.reversed()) {
+            context.pipeline().addAfter(context.name(), null, handler);
+        }
+        context.pipeline().remove(this);
+    }
+
+    /** The first request of this connection would arrive just in time to be aborted. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event == ClientConnection.Event.DRAIN) {
+            ChannelFuture _ = context.close();
+        } else {
+            super.userEventTriggered(context, event);
+        }
+    }
+}
