@@ -34,9 +34,7 @@ final class SnapshotIT {
             CLUSTER.kill(stopped);
             load.awaitMore(6 * ENTRIES);
             for (int member : running) {
-                Await.until(
-                        "the log is truncated",
-                        () -> metric(member, "jangada_log_first_index") > 2 * ENTRIES);
+                awaitTruncatedLog(member);
             }
 
             CLUSTER.start(stopped);
@@ -62,6 +60,13 @@ final class SnapshotIT {
     }
 
     private static void joinWithTheLeadersFiles(WriteLoad load) {
+        // A restart recovers whole segments, so the logs start at 1 again until the next snapshot.
+        // Any member may lead during the join, and one that has the whole log would send that.
+        try (WriteLoad _ = WriteLoad.start(CLUSTER, 8)) {
+            for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+                awaitTruncatedLog(member);
+            }
+        }
         try (JoiningMember joiner = new JoiningMember("new", CLUSTER.directory())) {
             var _ = joiner.add(CLUSTER.client(), false);
             joiner.start(CLUSTER.initialCluster());
@@ -71,6 +76,12 @@ final class SnapshotIT {
             assertThat(joiner.log()).doesNotContain("moving the store");
             WriteAudit.check(load, List.of(CLUSTER.client(0), joiner.client()));
         }
+    }
+
+    private static void awaitTruncatedLog(int member) {
+        Await.until(
+                "the log is truncated",
+                () -> metric(member, "jangada_log_first_index") > 2 * ENTRIES);
     }
 
     private static long metric(int member, String name) {
