@@ -91,7 +91,6 @@ final class RestartedMemberTest {
                 .contains("[-]serializable_read failed: " + BEHIND);
     }
 
-    /** The connection has had its first call, so the KV methods take the fast path. */
     private static void assertRefusesEveryOtherMethod(TestMember member) {
         Map<String, CompletableFuture<Status>> calls = new TreeMap<>();
         Stream.of(

@@ -233,7 +233,7 @@ final class HttpServerTest {
         client.pipeline()
                 .addFirst(
                         new ChannelDuplexHandler() {
-                            /** The test channel runs its tasks after a read, as a loop does. */
+                            // The test channel runs its tasks after a read, as a loop does.
                             @Override
                             public void channelRead(ChannelHandlerContext context, Object commit) {
                                 exchanges.forEach(each -> each.respond(HttpResponseStatus.OK));
