@@ -55,6 +55,14 @@ public final class Main {
      * A running member and some tools have further codes.
      */
     public static void main(String[] arguments) throws InterruptedException {
+        configureLibraries();
+        boolean isServer = arguments.length > 0 && arguments[0].equals("server");
+        System.exit(
+                isServer ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments));
+    }
+
+    /** Sets the system properties that libraries read when they are loaded. */
+    static void configureLibraries() {
         // Leak detection costs two stack traces per hundred buffers, so it is opt-in.
         System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
         int cores = Runtime.getRuntime().availableProcessors();
@@ -64,9 +72,10 @@ public final class Main {
         ARENAS.forEach(name -> System.getProperties().putIfAbsent(name, Long.toString(arenas)));
         // Renegotiation would let a client trigger expensive handshakes at little cost to itself.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        boolean isServer = arguments.length > 0 && arguments[0].equals("server");
-        System.exit(
-                isServer ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments));
+        // The pooled allocator has less code to compile than the adaptive one, and obeys the above.
+        System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
+        // Netty's own flight recorder events would load much of the flight recorder at each start.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
 
     /**

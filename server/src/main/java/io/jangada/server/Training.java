@@ -1,24 +1,10 @@
 package io.jangada.server;
 
-import com.google.protobuf.ByteString;
-
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
-import io.jangada.api.etcdserverpb.Compare;
-import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MemberAddRequest;
-import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.api.etcdserverpb.RequestOp;
-import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.server.cli.ServerCommand;
+import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
@@ -26,7 +12,10 @@ import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,12 +30,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Training {
     private static final int MEMBERS = 3;
-    private static final int CLIENTS = 6;
-    private static final int WATCHERS = 3;
-    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
-    private static final int KEYS = 500;
-    private static final int SNAPSHOT_ENTRIES = 100;
-    private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
+
+    /** The shortest run has this many puts, so that the logs are compacted before the join. */
+    private static final int SNAPSHOT_ENTRIES =
+            MEMBERS * TrainingWorkload.CLIENTS * TrainingWorkload.PUTS_MIN;
 
     /** A run that takes longer is stuck. On a busy machine, a good one can take minutes. */
     private static final long TIMEOUT_SECONDS = 300;
@@ -61,12 +48,14 @@ public final class Training {
 
     /** Exits with 0 if the whole run succeeded. */
     public static void main(String[] arguments) throws Exception {
+        Main.configureLibraries();
         Thread timeout =
                 Thread.ofPlatform()
                         .daemon()
                         .name("training-timeout")
                         .start(Training::haltAfterTimeout);
         run(Path.of(arguments[0]), TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[1])));
+        runServerCommand(Path.of(arguments[0], "single"));
         // The JVM writes the cache while it exits, which can take longer than the run.
         timeout.interrupt();
         System.exit(0);
@@ -96,23 +85,67 @@ public final class Training {
         }
         members.forEach(MemberServer::awaitReady);
         long endNanos = System.nanoTime() + nanos;
-        List<Thread> clients = new ArrayList<>();
-        for (int i = 0; i < CLIENTS; i++) {
-            MemberServer member = members.get(i % MEMBERS);
-            clients.add(
-                    Thread.ofPlatform().name("client").start(() -> runWorkload(member, endNanos)));
+        List<TrainingWorkload> workloads = new ArrayList<>();
+        for (MemberServer member : members) {
+            workloads.add(new TrainingWorkload(member.addresses().getFirst(), endNanos));
         }
-        for (Thread client : clients) {
-            client.join();
+        for (TrainingWorkload workload : workloads) {
+            workload.await();
         }
         addLearner();
         restartLast();
         members.forEach(MemberServer::close);
     }
 
+    /**
+     * Starts a single member as the command line does. That takes over the process's log and
+     * signals, so it comes last.
+     */
+    private static void runServerCommand(Path directory)
+            throws StartupException, IOException, InterruptedException {
+        int port = freePort();
+        String peer = freeUrl();
+        List<String> flags =
+                List.of(
+                        "--data-dir=" + directory,
+                        "--listen-client-urls=http://127.0.0.1:" + port,
+                        "--advertise-client-urls=http://127.0.0.1:" + port,
+                        "--listen-peer-urls=" + peer,
+                        "--initial-advertise-peer-urls=" + peer,
+                        "--initial-cluster=default=" + peer);
+        TrainingWorkload workload =
+                new TrainingWorkload(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                        System.nanoTime());
+        // The member stops at the end of its input, which is when the clients have finished.
+        System.setProperty(ServerCommand.STOP_AT_END_OF_INPUT, "true");
+        System.setIn(
+                new InputStream() {
+                    @Override
+                    public int read() throws IOException {
+                        try {
+                            workload.await();
+                            return -1;
+                        } catch (InterruptedException interrupted) {
+                            throw new InterruptedIOException();
+                        }
+                    }
+
+                    @Override
+                    public int read(byte[] buffer, int offset, int length) throws IOException {
+                        return read();
+                    }
+                });
+        int _ = ServerCommand.serve(flags, new ServerOutput(flags));
+    }
+
     private static String freeUrl() throws IOException {
+        return "http://127.0.0.1:" + freePort();
+    }
+
+    private static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
+            return socket.getLocalPort();
         }
     }
 
@@ -135,58 +168,6 @@ public final class Training {
                 ConfigLoader.load(Flags.read(flags, Map.of())), new ProcessTerminator());
     }
 
-    private static ManagedChannel channel(MemberServer member) {
-        return NettyChannelBuilder.forAddress(member.addresses().getFirst()).usePlaintext().build();
-    }
-
-    /**
-     * Sends the most common requests until {@code endNanos}, and at least until a snapshot is due.
-     */
-    private static void runWorkload(MemberServer member, long endNanos) {
-        ManagedChannel channel = channel(member);
-        watch(channel);
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-        for (int i = 0; i < SNAPSHOT_ENTRIES || System.nanoTime() < endNanos; i++) {
-            ByteString key = ByteString.copyFromUtf8("key-%03d".formatted(i % KEYS));
-            PutRequest put = PutRequest.newBuilder().setKey(key).setValue(VALUE).build();
-            var _ = kv.put(put);
-            if (i % 4 == 0) {
-                var _ = kv.range(RangeRequest.newBuilder().setKey(key).build());
-            }
-            if (i % 16 == 0) {
-                var _ = kv.txn(replace(key, put));
-            }
-        }
-        channel.shutdownNow();
-    }
-
-    /** Watches all keys until the channel is shut down. */
-    private static void watch(ManagedChannel channel) {
-        ClientCall<WatchRequest, WatchResponse> stream =
-                channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
-        stream.start(new ClientCall.Listener<>() {}, new Metadata());
-        stream.request(Integer.MAX_VALUE);
-        WatchCreateRequest.Builder all =
-                WatchCreateRequest.newBuilder().setKey(ALL).setRangeEnd(ALL);
-        for (int i = 0; i < WATCHERS; i++) {
-            stream.sendMessage(WatchRequest.newBuilder().setCreateRequest(all).build());
-        }
-    }
-
-    private static TxnRequest replace(ByteString key, PutRequest put) {
-        return TxnRequest.newBuilder()
-                .addCompare(
-                        Compare.newBuilder()
-                                .setKey(key)
-                                .setTarget(Compare.CompareTarget.CREATE)
-                                .setResult(Compare.CompareResult.GREATER))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-                .addFailure(
-                        RequestOp.newBuilder()
-                                .setRequestRange(RangeRequest.newBuilder().setKey(key)))
-                .build();
-    }
-
     /** A start that opens an engine loads other classes than one that creates it. */
     private void restartLast() throws StartupException {
         members.removeLast().close();
@@ -197,7 +178,8 @@ public final class Training {
     /** Adds a learner, which has to download a snapshot. */
     private void addLearner() throws StartupException, IOException {
         String url = freeUrl();
-        ManagedChannel channel = channel(members.getFirst());
+        ManagedChannel channel =
+                TrainingWorkload.connect(members.getFirst().addresses().getFirst());
         var _ =
                 ClusterGrpc.newBlockingStub(channel)
                         .memberAdd(

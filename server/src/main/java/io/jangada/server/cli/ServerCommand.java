@@ -34,7 +34,7 @@ public final class ServerCommand implements Callable<Integer> {
      * A system property that makes the member stop when its standard input ends, so that it cannot
      * outlive its parent process.
      */
-    static final String STOP_AT_END_OF_INPUT = "jangada.stopAtEndOfInput";
+    public static final String STOP_AT_END_OF_INPUT = "jangada.stopAtEndOfInput";
 
     private static final int HELP_COLUMNS = 80;
     private static final String HELP_INDENT = "        ";
