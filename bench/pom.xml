@@ -20,6 +20,7 @@
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

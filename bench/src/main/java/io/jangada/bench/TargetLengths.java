@@ -17,8 +17,8 @@ final class TargetLengths {
             paramLabel = "N",
             defaultValue = "2",
             description =
-                    "Number of measurements of each product in a row under load (default:"
-                            + " ${DEFAULT-VALUE}).")
+                    "Number of measurements of each product under load; the library always gets two"
+                            + " (default: ${DEFAULT-VALUE}).")
     int pairs;
 
     @Option(
