@@ -1,6 +1,7 @@
 package io.jangada.client;
 
 import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.cli.LibrarySettings;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.RawArguments;
 
@@ -14,8 +15,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        // Loading Netty's native transport takes a fifth of a short command's time.
-        System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+        LibrarySettings.apply();
         CommandConsole console =
                 new CommandConsole(
                         new BufferedInputStream(System.in),

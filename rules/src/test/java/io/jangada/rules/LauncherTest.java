@@ -393,6 +393,41 @@ final class LauncherTest {
 
     @Test
     void serverUsesAotCacheFromBuild() throws Exception {
+        installJdkThatWritesCaches();
+        maven(building("server"));
+        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/target/server.aot");
+        assertThat(run("server").out().lines()).contains(cache);
+        // The cache is tied to one collector, and a JVM with another would start without any cached
+        // classes.
+        sandbox.environment().put("JANGADA_JAVA_OPTS", "-XX:+UseZGC");
+        assertThat(run("server").out().lines()).doesNotContain(cache);
+    }
+
+    @Test
+    void clientUsesAotCacheFromBuild() throws Exception {
+        installJdkThatWritesCaches();
+        maven(building("client"));
+        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("client/target/client.aot");
+        assertThat(run("get", "k").out().lines()).contains(cache);
+        assertThat(sandbox.tree().resolve("target/client-training.log"))
+                .content()
+                .contains("-XX:-AOTAdapterCaching", "io.jangada.client.cli.Training");
+        // The JVM would refuse to start with both.
+        sandbox.environment().put("JAVA_TOOL_OPTIONS", "-Xshare:off");
+        assertThat(run("get", "k").out().lines()).contains("get").doesNotContain(cache);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client-0.4.0.jar", "lib/api-0.4.0.jar"})
+    void clientIgnoresAotCacheOlderThanAJar(String jar) throws Exception {
+        installJdkThatWritesCaches();
+        maven(building("client"));
+        assertThat(run("get", "k").out()).contains("-XX:AOTCache=");
+        Files.setLastModifiedTime(sandbox.write("client/target/" + jar, "rebuilt"), later());
+        assertThat(run("get", "k").out()).contains("client.Main").doesNotContain("-XX:AOTCache=");
+    }
+
+    private void installJdkThatWritesCaches() throws IOException {
         Path home = sandbox.jdk("jvm/jdk", "25");
         ScriptSandbox.script(
                 home.resolve("bin/java"),
@@ -402,13 +437,6 @@ final class LauncherTest {
                 done
                 printf '%s\\n' "$@\"\
                 """);
-        maven(building("server"));
-        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/target/server.aot");
-        assertThat(run("server").out().lines()).contains(cache);
-        // The cache is tied to one collector, and a JVM with another would start without any cached
-        // classes.
-        sandbox.environment().put("JANGADA_JAVA_OPTS", "-XX:+UseZGC");
-        assertThat(run("server").out().lines()).doesNotContain(cache);
     }
 
     /** The cgroup is /a/b; a container may see its own limit at the root of the mount. */
@@ -485,7 +513,7 @@ final class LauncherTest {
                 .contains("-XX:AOTCache=" + home + "/lib/server.aot", "-XX:+UseG1GC")
                 .noneMatch(flag -> flag.startsWith("-Djangada.root"));
         assertThat(runPackaged("get", "k").out().lines())
-                .contains(home + "/lib/a.jar", "-XX:SharedArchiveFile=" + home + "/lib/client.jsa");
+                .contains(home + "/lib/a.jar", "-XX:AOTCache=" + home + "/lib/client.aot");
         assertThat(runPackaged("java-home").out()).isEqualTo(home + "/runtime\n");
     }
 
@@ -519,7 +547,7 @@ final class LauncherTest {
         sandbox.write("a package/lib/server.classpath", "z.jar\na.jar\n");
         sandbox.write("a package/lib/client.classpath", "a.jar\n");
         sandbox.write("a package/lib/server.aot", "");
-        sandbox.write("a package/lib/client.jsa", "");
+        sandbox.write("a package/lib/client.aot", "");
         Path launcher = Files.createDirectory(home.resolve("bin")).resolve("jangada");
         Files.copy(sandbox.tree().resolve("jangada"), launcher);
         Files.createSymbolicLink(sandbox.bin().resolve("jangada"), launcher);

@@ -1,6 +1,6 @@
 package io.jangada.api.internal;
 
-import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +16,7 @@ public final class GoDuration {
     private static final Pattern COMPONENT =
             Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)([\u00b5\u03bc]?[a-z]*)");
 
-    private static final BigDecimal NANOS_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
+    private static final BigInteger NANOS_MAX = BigInteger.valueOf(Long.MAX_VALUE);
 
     private GoDuration() {}
 
@@ -33,18 +33,26 @@ public final class GoDuration {
             return Duration.ZERO;
         }
         Matcher component = COMPONENT.matcher(unsigned);
-        BigDecimal nanos = BigDecimal.ZERO;
+        BigInteger nanos = BigInteger.ZERO;
         int offset = 0;
         do {
             if (!component.region(offset, unsigned.length()).lookingAt()) {
                 throw new SyntaxException("invalid duration");
             }
-            BigDecimal unit = BigDecimal.valueOf(unitNanos(component.group(2)));
-            nanos = nanos.add(new BigDecimal(component.group(1)).multiply(unit));
+            nanos = nanos.add(multiply(component.group(1), unitNanos(component.group(2))));
             offset = component.end();
         } while (offset < unsigned.length());
         Duration duration = Duration.ofNanos(nanos.min(NANOS_MAX).longValue());
         return negative ? duration.negated() : duration;
+    }
+
+    /** Rounds down, as Go does. Initializing BigDecimal would slow down every client command. */
+    private static BigInteger multiply(String decimal, long factor) {
+        int point = decimal.indexOf('.');
+        int fractionDigits = point < 0 ? 0 : decimal.length() - point - 1;
+        return new BigInteger(decimal.replace(".", ""))
+                .multiply(BigInteger.valueOf(factor))
+                .divide(BigInteger.TEN.pow(fractionDigits));
     }
 
     private static long unitNanos(String unit) throws SyntaxException {

@@ -6,9 +6,10 @@ import io.jangada.client.Client;
 import io.jangada.client.Maintenance;
 import io.jangada.client.Operation;
 import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.CommandSpecs;
 import io.jangada.client.cli.args.CompatibilityFlags;
 import io.jangada.client.cli.args.GlobalFlags;
+import io.jangada.client.cli.args.PicocliParser;
+import io.jangada.client.cli.args.PlainCommandParser;
 import io.jangada.client.cli.command.AuthCommands;
 import io.jangada.client.cli.command.CheckCommands;
 import io.jangada.client.cli.command.EndpointCommands;
@@ -31,16 +32,8 @@ import io.jangada.client.cli.text.CommandException;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.AutoComplete;
-import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
-
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -82,13 +75,7 @@ public final class CommandRunner {
     private int run(List<String> arguments) {
         try {
             boolean version = arguments.equals(List.of("--version"));
-            return dispatch(
-                    CommandSpecs.parse(
-                            CommandSpecs.all(), version ? List.of("version") : arguments));
-        } catch (ParameterException syntaxError) {
-            console.err("Error: " + CommandFlags.describeSyntaxError(syntaxError) + "\n");
-            String command = syntaxError.getCommandLine().getCommandSpec().qualifiedName();
-            console.err("Run '" + command + " --help' for usage.\n");
+            return dispatch(version ? List.of("version") : arguments);
         } catch (CommandException failure) {
             console.err("Error: " + failure.getMessage() + "\n");
         } catch (IllegalArgumentException invalid) {
@@ -104,21 +91,14 @@ public final class CommandRunner {
         return EXIT_FAILURE;
     }
 
-    private int dispatch(ParseResult root) throws InterruptedException {
-        List<ParseResult> path = new ArrayList<>(List.of(root));
-        while (path.getLast().hasSubcommand()) {
-            path.add(path.getLast().subcommand());
+    private int dispatch(List<String> arguments) throws InterruptedException {
+        CommandFlags flags = PlainCommandParser.parse(arguments);
+        if (flags == null) {
+            flags = PicocliParser.parseOrPrintHelp(arguments, console);
         }
-        ParseResult last = path.getLast();
-        boolean group = !last.commandSpec().subcommands().isEmpty();
-        if (group || path.stream().anyMatch(ParseResult::isUsageHelpRequested)) {
-            printUsage(last.commandSpec().commandLine());
-            return EXIT_SUCCESS;
-        }
-        return run(
-                path.get(1).commandSpec().name(),
-                last.commandSpec().name(),
-                new CommandFlags(path));
+        return flags == null
+                ? EXIT_SUCCESS
+                : run(flags.command().getFirst(), flags.command().getLast(), flags);
     }
 
     /** Dispatches a command. For a top-level command, {@code group} equals {@code command}. */
@@ -192,26 +172,12 @@ public final class CommandRunner {
         return settings;
     }
 
-    /** Prints the completion script, which works in both bash and zsh. */
     private void printCompletionScript(CommandFlags flags) {
         if (!flags.arguments().equals(List.of("bash"))
                 && !flags.arguments().equals(List.of("zsh"))) {
             throw new CommandException("completion expects one argument, bash or zsh");
         }
-        CommandLine commands = CommandSpecs.all();
-        // The launcher passes these to the server module, so only their names are known here.
-        addNames(commands, "server", "demo", "verify", "repair", "certificates", "replay", "help");
-        addNames(
-                Objects.requireNonNull(commands.getSubcommands().get("snapshot")),
-                "status",
-                "restore");
-        console.out(ByteText.of(AutoComplete.bash("jangada", commands)));
-    }
-
-    private static void addNames(CommandLine parent, String... names) {
-        for (String name : names) {
-            parent.addSubcommand(name, CommandLine.Model.CommandSpec.create());
-        }
+        console.out(ByteText.of(PicocliParser.completionScript()));
     }
 
     private int run(
@@ -402,12 +368,6 @@ public final class CommandRunner {
                     ByteText.decode(Objects.requireNonNullElse(user.password(), "")));
         }
         return builder.build();
-    }
-
-    private void printUsage(CommandLine command) {
-        StringWriter text = new StringWriter();
-        command.usage(new PrintWriter(text), CommandLine.Help.Ansi.OFF);
-        console.out(ByteText.of(text.toString()));
     }
 
     private void printFailure(CallException failure) {

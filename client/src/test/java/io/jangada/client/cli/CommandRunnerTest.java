@@ -22,7 +22,7 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Members;
 import io.jangada.client.Result;
-import io.jangada.client.cli.args.CommandSpecs;
+import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -432,7 +432,7 @@ final class CommandRunnerTest {
     @Test
     void everyCommandHasHelpWithExamples() {
         List<String> pages = new ArrayList<>();
-        assertHelpPages(CommandSpecs.all(), List.of(), pages);
+        assertHelpPages(PicocliModel.all(), List.of(), pages);
         assertThat(pages).hasSizeGreaterThan(50);
     }
 

@@ -36,9 +36,10 @@ final class MainTest {
         Path script = directory.resolve("script");
         Files.writeString(
                 script,
-                "exec env --default-signal=INT '%s/bin/java' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' io.jangada.client.Main %s"
+                "exec env --default-signal=INT '%s/bin/java' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 '-Xlog:class+load:file=%s' -cp '%s' io.jangada.client.Main %s"
                         .formatted(
                                 System.getProperty("java.home"),
+                                directory.resolve("classes"),
                                 System.getProperty("java.class.path"),
                                 arguments),
                 ISO_8859_1);
@@ -67,6 +68,20 @@ final class MainTest {
             assertThat(ByteText.of(server.puts.getFirst().getKey()))
                     .isEqualTo("k\u00ff\u00c3\u00a9?");
             assertThat(server.puts.getFirst().getValue().toStringUtf8()).isEqualTo("\u2028");
+        }
+    }
+
+    @Test
+    void plainCommandLoadsNoSlowLibraryClasses() throws Exception {
+        try (FakeServer server = FakeServer.start(new Respond(1))) {
+            Process process = start(server.endpoint(), "put a b");
+            assertThat(process.waitFor(60, SECONDS)).isTrue();
+            assertThat(process.exitValue()).isZero();
+            assertThat(Files.readAllLines(directory.resolve("classes")))
+                    .anyMatch(line -> line.contains(" io.grpc.ManagedChannel "))
+                    .noneMatch(line -> line.contains(" picocli."))
+                    .noneMatch(line -> line.contains(" jdk.jfr.internal.MetadataRepository "))
+                    .noneMatch(line -> line.contains(" java.math.BigDecimal "));
         }
     }
 

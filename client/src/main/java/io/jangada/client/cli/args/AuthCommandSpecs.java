@@ -8,19 +8,15 @@ import static io.jangada.client.cli.args.CommandSpecs.leaf;
 import static io.jangada.client.cli.args.CommandSpecs.stringFlag;
 import static io.jangada.client.cli.args.CommandSpecs.withExamples;
 
-import picocli.CommandLine.Model.CommandSpec;
-
 /** Defines the flags and help of the {@code auth}, {@code user} and {@code role} commands. */
 final class AuthCommandSpecs {
     private AuthCommandSpecs() {}
 
-    static CommandSpec auth() {
+    static CommandDefinition auth() {
         return withExamples(
                 group("auth", "enable|disable|status", "Manages authentication.")
+                        .addSubcommand(leaf("auth disable", "", "Disables authentication."))
                         .addSubcommand(
-                                "disable", leaf("auth disable", "", "Disables authentication."))
-                        .addSubcommand(
-                                "enable",
                                 leaf(
                                         "auth enable",
                                         "",
@@ -28,7 +24,6 @@ final class AuthCommandSpecs {
                                         "Every request then needs a user. The user root must"
                                                 + " exist."))
                         .addSubcommand(
-                                "status",
                                 leaf(
                                         "auth status",
                                         "",
@@ -38,8 +33,8 @@ final class AuthCommandSpecs {
                 NAME + " --user root auth status");
     }
 
-    static CommandSpec user() {
-        CommandSpec add = leaf("user add", "<name[:password]>", "Adds a user.");
+    static CommandDefinition user() {
+        CommandDefinition add = leaf("user add", "<name[:password]>", "Adds a user.");
         addInteractiveFlag(add);
         addOption(
                 add,
@@ -50,25 +45,23 @@ final class AuthCommandSpecs {
                         "--new-user-password",
                         "Set the new user's password (default: prompt for it).",
                         "<text>"));
-        CommandSpec passwd = leaf("user passwd", "<name>", "Changes the password of a user.");
+        CommandDefinition passwd = leaf("user passwd", "<name>", "Changes the password of a user.");
         addInteractiveFlag(passwd);
-        CommandSpec get = leaf("user get", "<name>", "Prints the roles of a user.");
+        CommandDefinition get = leaf("user get", "<name>", "Prints the roles of a user.");
         addOption(get, booleanFlag("--detail", "Also print the permissions of each role."));
         return withExamples(
                 group("user", "add|delete|get|grant-role|list|passwd|revoke-role", "Manages users.")
-                        .addSubcommand("add", add)
-                        .addSubcommand("delete", leaf("user delete", "<name>", "Deletes a user."))
-                        .addSubcommand("get", get)
+                        .addSubcommand(add)
+                        .addSubcommand(leaf("user delete", "<name>", "Deletes a user."))
+                        .addSubcommand(get)
                         .addSubcommand(
-                                "grant-role",
                                 leaf(
                                         "user grant-role",
                                         "<name> <role>",
                                         "Grants a role to a user."))
-                        .addSubcommand("list", leaf("user list", "", "Lists all users."))
-                        .addSubcommand("passwd", passwd)
+                        .addSubcommand(leaf("user list", "", "Lists all users."))
+                        .addSubcommand(passwd)
                         .addSubcommand(
-                                "revoke-role",
                                 leaf(
                                         "user revoke-role",
                                         "<name> <role>",
@@ -81,7 +74,7 @@ final class AuthCommandSpecs {
                 NAME + " user delete ana");
     }
 
-    private static void addInteractiveFlag(CommandSpec spec) {
+    private static void addInteractiveFlag(CommandDefinition spec) {
         addOption(
                 spec,
                 booleanFlag(
@@ -90,19 +83,19 @@ final class AuthCommandSpecs {
                                 + " input (default: true)."));
     }
 
-    static CommandSpec role() {
-        CommandSpec grant =
+    static CommandDefinition role() {
+        CommandDefinition grant =
                 leaf(
                         "role grant-permission",
                         "<role> <permission> <key> [endkey]",
                         "Grants a role access to a key or a range of keys.",
                         "The permission is read, write or readwrite.");
-        CommandSpec revoke =
+        CommandDefinition revoke =
                 leaf(
                         "role revoke-permission",
                         "<role> <key> [endkey]",
                         "Revokes the permission granted for exactly these keys.");
-        for (CommandSpec each : new CommandSpec[] {grant, revoke}) {
+        for (CommandDefinition each : new CommandDefinition[] {grant, revoke}) {
             addOption(
                     each,
                     booleanFlag("--prefix", "Apply to all keys that start with the given key."));
@@ -114,14 +107,13 @@ final class AuthCommandSpecs {
         }
         return withExamples(
                 group("role", "<command>", "Manages roles and their permissions.")
-                        .addSubcommand("add", leaf("role add", "<role>", "Adds a role."))
-                        .addSubcommand("delete", leaf("role delete", "<role>", "Deletes a role."))
+                        .addSubcommand(leaf("role add", "<role>", "Adds a role."))
+                        .addSubcommand(leaf("role delete", "<role>", "Deletes a role."))
                         .addSubcommand(
-                                "get",
                                 leaf("role get", "<role>", "Prints the permissions of a role."))
-                        .addSubcommand("grant-permission", grant)
-                        .addSubcommand("list", leaf("role list", "", "Lists all roles."))
-                        .addSubcommand("revoke-permission", revoke),
+                        .addSubcommand(grant)
+                        .addSubcommand(leaf("role list", "", "Lists all roles."))
+                        .addSubcommand(revoke),
                 NAME + " role add reader",
                 NAME + " role grant-permission reader read --prefix app/",
                 NAME + " role get reader",

@@ -8,8 +8,6 @@ import static io.jangada.client.cli.args.CommandSpecs.leaf;
 import static io.jangada.client.cli.args.CommandSpecs.stringFlag;
 import static io.jangada.client.cli.args.CommandSpecs.withExamples;
 
-import picocli.CommandLine.Model.CommandSpec;
-
 /**
  * Defines the flags and help of the {@code make-mirror}, {@code downgrade} and {@code check}
  * commands.
@@ -17,8 +15,8 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ClusterToolSpecs {
     private ClusterToolSpecs() {}
 
-    static CommandSpec makeMirror() {
-        CommandSpec mirror =
+    static CommandDefinition makeMirror() {
+        CommandDefinition mirror =
                 leaf(
                         "make-mirror",
                         "<destination>",
@@ -99,7 +97,7 @@ final class ClusterToolSpecs {
                 NAME + " make-mirror --prefix app/ --dest-prefix copy/ 10.0.1.1:2379");
     }
 
-    static CommandSpec downgrade() {
+    static CommandDefinition downgrade() {
         return withExamples(
                 group(
                                 "downgrade",
@@ -109,16 +107,13 @@ final class ClusterToolSpecs {
                                         + " by a newer version. Restore a backup taken before the"
                                         + " upgrade instead.")
                         .addSubcommand(
-                                "cancel",
                                 leaf("downgrade cancel", "", "Cancels a downgrade in progress."))
                         .addSubcommand(
-                                "enable",
                                 leaf(
                                         "downgrade enable",
                                         "<version>",
                                         "Starts a downgrade to the given version."))
                         .addSubcommand(
-                                "validate",
                                 leaf(
                                         "downgrade validate",
                                         "<version>",
@@ -128,11 +123,10 @@ final class ClusterToolSpecs {
                 NAME + " downgrade cancel");
     }
 
-    static CommandSpec check() {
+    static CommandDefinition check() {
         return withExamples(
                 group("check", "perf|datascale", "Tests the cluster under a write load.")
                         .addSubcommand(
-                                "datascale",
                                 withLoadFlags(
                                         leaf(
                                                 "check datascale",
@@ -143,7 +137,6 @@ final class ClusterToolSpecs {
                                                 "Load s writes 10,000 keys, m 100,000, l 1,000,000"
                                                         + " and xl 3,000,000, of 1 KiB each.")))
                         .addSubcommand(
-                                "perf",
                                 withLoadFlags(
                                         leaf(
                                                 "check perf",
@@ -158,7 +151,7 @@ final class ClusterToolSpecs {
                 NAME + " check datascale --auto-compact");
     }
 
-    private static CommandSpec withLoadFlags(CommandSpec check) {
+    private static CommandDefinition withLoadFlags(CommandDefinition check) {
         addOption(
                 check, stringFlag("--load", "Use the load s, m, l or xl (default: s).", "<load>"));
         addOption(

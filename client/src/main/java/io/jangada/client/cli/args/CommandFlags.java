@@ -3,28 +3,31 @@ package io.jangada.client.cli.args;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandException;
 
-import picocli.CommandLine.MissingParameterException;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
-
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 
 /**
- * The parsed flags and positional arguments of one command, with etcdctl's messages for syntax
- * errors.
+ * The parsed flags and positional arguments of one command.
  *
- * @param path the parse results from the root command down to the subcommand
+ * @param command the full command words, such as {@code [member, list]}
+ * @param values the flags that were given, by long name: a Boolean, a String or a list of strings
+ * @param arguments the positional arguments
+ * @param argumentsAfterDashes the arguments after {@code --}, which are also the last of {@code
+ *     arguments}
  */
-public record CommandFlags(List<ParseResult> path) {
+public record CommandFlags(
+        List<String> command,
+        Map<String, Object> values,
+        List<String> arguments,
+        List<String> argumentsAfterDashes) {
 
     private static final int DECIMAL = 10;
 
     public CommandFlags {
-        path = List.copyOf(path);
+        command = List.copyOf(command);
+        values = Map.copyOf(values);
+        arguments = List.copyOf(arguments);
+        argumentsAfterDashes = List.copyOf(argumentsAfterDashes);
     }
 
     /** Returns a boolean flag, which may appear before or after the command name. */
@@ -33,27 +36,17 @@ public record CommandFlags(List<ParseResult> path) {
     }
 
     public boolean isEnabled(String name, boolean fallback) {
-        boolean enabled = fallback;
-        for (ParseResult result : path) {
-            enabled = result.matchedOptionValue(name, enabled);
-        }
-        return enabled;
+        return values.get(name) instanceof Boolean enabled ? enabled : fallback;
     }
 
     public String text(String name, String fallback) {
-        String text = fallback;
-        for (ParseResult result : path) {
-            text = result.matchedOptionValue(name, text);
-        }
-        return text;
+        return values.get(name) instanceof String text ? text : fallback;
     }
 
     public List<String> list(String name, List<String> fallback) {
-        List<String> list = fallback;
-        for (ParseResult result : path) {
-            list = result.matchedOptionValue(name, list);
-        }
-        return list;
+        return values.get(name) instanceof List<?> list
+                ? list.stream().map(String.class::cast).toList()
+                : fallback;
     }
 
     /**
@@ -73,18 +66,7 @@ public record CommandFlags(List<ParseResult> path) {
         }
     }
 
-    /** Returns the arguments after {@code --}. They are also the last of {@link #arguments}. */
-    public List<String> argumentsAfterDashes() {
-        List<String> all = path.getFirst().originalArgs();
-        int dashes = all.indexOf("--");
-        return dashes < 0 ? List.of() : all.subList(dashes + 1, all.size());
-    }
-
-    public List<String> arguments() {
-        return path.getLast().matchedPositionalValue(0, List.of());
-    }
-
-    private static String invalidArgumentMessage(String text, String flag, String reason) {
+    static String invalidArgumentMessage(String text, String flag, String reason) {
         return "invalid argument " + ByteText.quote(text) + " for \"" + flag + "\" flag: " + reason;
     }
 
@@ -108,46 +90,5 @@ public record CommandFlags(List<ParseResult> path) {
         String reason = digits ? "value out of range" : "invalid syntax";
         throw new CommandException(
                 "strconv.ParseUint: parsing " + ByteText.quote(text) + ": " + reason);
-    }
-
-    /** Rewords a picocli error as etcdctl would report it. */
-    public static String describeSyntaxError(ParameterException error) {
-        return switch (error) {
-            case UnmatchedArgumentException unmatched -> describeUnmatched(unmatched);
-            case MissingParameterException missing ->
-                    "flag needs an argument: " + names(missing.getMissing().getFirst());
-            default -> {
-                ArgSpec spec = error.getArgSpec();
-                String value = error.getValue();
-                yield spec == null || value == null
-                        ? String.valueOf(error.getMessage())
-                        : invalidArgumentMessage(
-                                value,
-                                names(spec),
-                                "strconv.ParseBool: parsing "
-                                        + ByteText.quote(value)
-                                        + ": invalid syntax");
-            }
-        };
-    }
-
-    private static String describeUnmatched(UnmatchedArgumentException unmatched) {
-        String first = unmatched.getUnmatched().getFirst();
-        if (first.startsWith("--")) {
-            int equals = first.indexOf('=');
-            return "unknown flag: " + (equals < 0 ? first : first.substring(0, equals));
-        }
-        if (first.startsWith("-")) {
-            return "unknown shorthand flag: '" + first.charAt(1) + "' in " + first;
-        }
-        String command = unmatched.getCommandLine().getCommandSpec().qualifiedName();
-        return "unknown command " + ByteText.quote(first) + " for \"" + command + "\"";
-    }
-
-    private static String names(ArgSpec spec) {
-        if (spec instanceof OptionSpec option) {
-            return String.join(", ", option.names());
-        }
-        return spec.paramLabel().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,62 +1,58 @@
 package io.jangada.client.cli.args;
 
+import io.jangada.client.cli.args.FlagDefinition.ValueType;
 import io.jangada.client.cli.text.CommandException;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.ScopeType;
 
 import java.util.List;
 
 /**
- * Defines the command tree with its flags and help texts. The picocli model is built in code rather
- * than from annotations, to keep startup fast. Every flag with a value is a string here; {@link
- * CommandFlags} converts it.
+ * Defines the command tree with its flags and help texts. Every flag with a value is a string here;
+ * {@link CommandFlags} converts it.
  */
 public final class CommandSpecs {
 
     public static final String NAME = "jangada";
 
+    static final String HELP_FLAG = "--help";
+
     private CommandSpecs() {}
 
-    /** Builds the whole command tree. */
-    public static CommandLine all() {
-        CommandSpec root =
-                group("<command>", "", "Sends requests to a cluster that speaks the etcd v3 API.")
-                        .name(NAME)
-                        .addSubcommand("get", get())
-                        .addSubcommand("put", put())
-                        .addSubcommand("del", del())
-                        .addSubcommand("txn", txn())
-                        .addSubcommand("compaction", compaction())
-                        .addSubcommand("alarm", alarm())
-                        .addSubcommand("auth", AuthCommandSpecs.auth())
-                        .addSubcommand("check", ClusterToolSpecs.check())
+    /** Defines the whole command tree. */
+    static CommandDefinition root() {
+        CommandDefinition root =
+                new CommandDefinition(
+                                NAME,
+                                NAME + " <command> [flags] ",
+                                List.of("Sends requests to a cluster that speaks the etcd v3 API."))
+                        .addSubcommand(get())
+                        .addSubcommand(put())
+                        .addSubcommand(del())
+                        .addSubcommand(txn())
+                        .addSubcommand(compaction())
+                        .addSubcommand(alarm())
+                        .addSubcommand(AuthCommandSpecs.auth())
+                        .addSubcommand(ClusterToolSpecs.check())
                         .addSubcommand(
-                                "completion",
                                 withExamples(
                                         leaf(
                                                 "completion",
                                                 "<bash|zsh>",
                                                 "Prints a shell completion script."),
                                         ". <(" + NAME + " completion bash)"))
-                        .addSubcommand("defrag", defrag())
-                        .addSubcommand("downgrade", ClusterToolSpecs.downgrade())
-                        .addSubcommand("elect", elect())
-                        .addSubcommand("endpoint", endpoint())
-                        .addSubcommand("lease", lease())
-                        .addSubcommand("lock", lock())
-                        .addSubcommand("make-mirror", ClusterToolSpecs.makeMirror())
-                        .addSubcommand("member", member())
-                        .addSubcommand("move-leader", moveLeader())
-                        .addSubcommand("role", AuthCommandSpecs.role())
-                        .addSubcommand("snapshot", snapshot())
-                        .addSubcommand("user", AuthCommandSpecs.user())
-                        .addSubcommand("version", leaf("version", "", "Prints the version."))
-                        .addSubcommand("watch", watch());
+                        .addSubcommand(defrag())
+                        .addSubcommand(ClusterToolSpecs.downgrade())
+                        .addSubcommand(elect())
+                        .addSubcommand(endpoint())
+                        .addSubcommand(lease())
+                        .addSubcommand(lock())
+                        .addSubcommand(ClusterToolSpecs.makeMirror())
+                        .addSubcommand(member())
+                        .addSubcommand(moveLeader())
+                        .addSubcommand(AuthCommandSpecs.role())
+                        .addSubcommand(snapshot())
+                        .addSubcommand(AuthCommandSpecs.user())
+                        .addSubcommand(leaf("version", "", "Prints the version."))
+                        .addSubcommand(watch());
         addGlobalFlags(root);
         CompatibilityFlags.addTo(root);
         withExamples(
@@ -66,57 +62,28 @@ public final class CommandSpecs {
                 NAME + " get --prefix '' --keys-only",
                 NAME + " --endpoints 127.0.0.1:2379,127.0.0.1:22379 endpoint status -w table",
                 NAME + " get --help");
-        root.usageMessage()
-                .footer(
-                        concat(
-                                root.usageMessage().footer(),
-                                "",
-                                "Every global flag has an environment variable, such as"
-                                        + " ETCDCTL_ENDPOINTS",
-                                "or ETCDCTL_WRITE_OUT. A flag overrides its variable.",
-                                "Exit status: 0 on success, 1 on failure, 130 if interrupted."));
-        return configure(root);
+        return root;
     }
 
-    /** Builds one command that may appear on a line of {@code txn} or {@code watch -i}. */
-    public static CommandLine embeddedCommand(String name) {
-        return configure(
-                switch (name) {
-                    case "get" -> get();
-                    case "put" -> put();
-                    case "del" -> del();
-                    case "watch" -> watch();
-                    default -> throw new CommandException(name);
-                });
+    /** Defines one command that may appear on a line of {@code txn} or {@code watch -i}. */
+    static CommandDefinition embeddedCommand(String name) {
+        return switch (name) {
+            case "get" -> get();
+            case "put" -> put();
+            case "del" -> del();
+            case "watch" -> watch();
+            default -> throw new CommandException(name);
+        };
     }
 
-    /** Parses {@code arguments} as etcdctl does. */
-    public static ParseResult parse(CommandLine command, List<String> arguments) {
-        return command.parseArgs(
-                ArgumentNormalizer.normalize(command.getCommandSpec(), arguments)
-                        .toArray(String[]::new));
-    }
-
-    private static CommandLine configure(CommandSpec spec) {
-        return HelpRenderer.install(spec)
-                .setExpandAtFiles(false)
-                .setOverwrittenOptionsAllowed(true)
-                .setAllowOptionsAsOptionParameters(true)
-                .setInterpolateVariables(false);
-    }
-
-    private static void addGlobalFlags(CommandSpec root) {
+    private static void addGlobalFlags(CommandDefinition root) {
         addInherited(
                 root,
-                OptionSpec.builder("--endpoints")
-                        .type(List.class)
-                        .auxiliaryTypes(String.class)
-                        .splitRegex(",")
-                        .paramLabel("<list>")
-                        .hideParamSyntax(true)
-                        .description(
-                                "Connect to these comma-separated endpoints (default:"
-                                        + " 127.0.0.1:2379)."));
+                listFlag(
+                        "--endpoints",
+                        "Connect to these comma-separated endpoints (default:"
+                                + " 127.0.0.1:2379).",
+                        "<list>"));
         addInherited(
                 root,
                 stringFlag(
@@ -132,12 +99,12 @@ public final class CommandSpecs {
                         "<time>"));
         addInherited(
                 root,
-                OptionSpec.builder("-w", "--write-out")
-                        .type(String.class)
-                        .paramLabel("<format>")
-                        .description(
+                stringFlag(
+                                "--write-out",
                                 "Print results as simple, json, fields, protobuf or table (default:"
-                                        + " simple)."));
+                                        + " simple).",
+                                "<format>")
+                        .withShortName("-w"));
         addInherited(
                 root,
                 stringFlag(
@@ -177,20 +144,15 @@ public final class CommandSpecs {
                 booleanFlag(
                         "--hex",
                         "Print keys and values as \\xNN escapes, and IDs in hexadecimal."));
-        addInherited(
-                root,
-                OptionSpec.builder("-h", "--help")
-                        .type(boolean.class)
-                        .usageHelp(true)
-                        .description("Print this help."));
+        addInherited(root, booleanFlag(HELP_FLAG, "Print this help.").withShortName("-h"));
     }
 
-    private static void addInherited(CommandSpec root, OptionSpec.Builder option) {
-        root.addOption(option.scopeType(ScopeType.INHERIT).build());
+    private static void addInherited(CommandDefinition root, FlagDefinition option) {
+        root.addInheritedFlag(option);
     }
 
-    private static CommandSpec get() {
-        CommandSpec get =
+    private static CommandDefinition get() {
+        CommandDefinition get =
                 leaf("get", "<key> [range_end]", "Reads a key, or the keys in [key, range_end).");
         addOption(get, consistencyFlag());
         addOption(
@@ -260,8 +222,8 @@ public final class CommandSpecs {
                 NAME + " get greeting --rev 5 -w json");
     }
 
-    private static CommandSpec put() {
-        CommandSpec put = leaf("put", "<key> [value]", "Writes a value to a key.");
+    private static CommandDefinition put() {
+        CommandDefinition put = leaf("put", "<key> [value]", "Writes a value to a key.");
         addOption(
                 put,
                 stringFlag(
@@ -279,8 +241,8 @@ public final class CommandSpecs {
                 NAME + " put -- greeting --hello    # a value that starts with a dash");
     }
 
-    private static CommandSpec del() {
-        CommandSpec del =
+    private static CommandDefinition del() {
+        CommandDefinition del =
                 leaf("del", "<key> [range_end]", "Deletes a key, or the keys in [key, range_end).");
         addOption(del, booleanFlag("--prefix", "Delete all keys that start with the given key."));
         addOption(
@@ -298,8 +260,8 @@ public final class CommandSpecs {
                 NAME + " del a m --range");
     }
 
-    private static CommandSpec txn() {
-        CommandSpec txn =
+    private static CommandDefinition txn() {
+        CommandDefinition txn =
                 leaf(
                         "txn",
                         "",
@@ -319,10 +281,10 @@ public final class CommandSpecs {
                         + " txn");
     }
 
-    private static CommandSpec compaction() {
-        CommandSpec compaction =
+    private static CommandDefinition compaction() {
+        CommandDefinition compaction =
                 leaf("compaction", "<revision>", "Compacts the key history before a revision.");
-        compaction.aliases("compact");
+        compaction.addAlias("compact");
         addOption(
                 compaction,
                 booleanFlag(
@@ -331,9 +293,10 @@ public final class CommandSpecs {
         return withExamples(compaction, NAME + " compaction 1234");
     }
 
-    private static CommandSpec endpoint() {
-        CommandSpec endpoint = group("endpoint", "status|health|hashkv", "Inspects each endpoint.");
-        CommandSpec hashKv =
+    private static CommandDefinition endpoint() {
+        CommandDefinition endpoint =
+                group("endpoint", "status|health|hashkv", "Inspects each endpoint.");
+        CommandDefinition hashKv =
                 leaf("endpoint hashkv", "", "Prints a hash of each endpoint's key history.");
         addOption(
                 hashKv,
@@ -344,15 +307,13 @@ public final class CommandSpecs {
         addInherited(
                 endpoint, booleanFlag("--cluster", "Use the endpoints of all cluster members."));
         return withExamples(
-                endpoint.addSubcommand("hashkv", hashKv)
+                endpoint.addSubcommand(hashKv)
                         .addSubcommand(
-                                "health",
                                 leaf(
                                         "endpoint health",
                                         "",
                                         "Checks that each endpoint serves reads and has no alarm."))
                         .addSubcommand(
-                                "status",
                                 leaf(
                                         "endpoint status",
                                         "",
@@ -361,37 +322,35 @@ public final class CommandSpecs {
                 NAME + " endpoint health --cluster");
     }
 
-    private static CommandSpec lease() {
-        CommandSpec lease =
+    private static CommandDefinition lease() {
+        CommandDefinition lease =
                 group(
                         "lease",
                         "grant|revoke|timetolive|list|keep-alive",
                         "Manages leases, which delete their keys unless renewed.");
-        CommandSpec timeToLive =
+        CommandDefinition timeToLive =
                 leaf(
                         "lease timetolive",
                         "<id>",
                         "Prints the remaining time to live (TTL) of a lease.");
         addOption(timeToLive, booleanFlag("--keys", "Also print the keys attached to the lease."));
-        CommandSpec keepAlive =
+        CommandDefinition keepAlive =
                 leaf("lease keep-alive", "<id>", "Keeps renewing a lease until interrupted.");
         addOption(keepAlive, booleanFlag("--once", "Renew the lease once and exit."));
         return withExamples(
                 lease.addSubcommand(
-                                "grant",
                                 leaf(
                                         "lease grant",
                                         "<seconds>",
                                         "Creates a lease with a TTL in seconds."))
-                        .addSubcommand("keep-alive", keepAlive)
-                        .addSubcommand("list", leaf("lease list", "", "Lists all leases."))
+                        .addSubcommand(keepAlive)
+                        .addSubcommand(leaf("lease list", "", "Lists all leases."))
                         .addSubcommand(
-                                "revoke",
                                 leaf(
                                         "lease revoke",
                                         "<id>",
                                         "Revokes a lease and deletes its keys."))
-                        .addSubcommand("timetolive", timeToLive),
+                        .addSubcommand(timeToLive),
                 NAME + " lease grant 60",
                 NAME + " put --lease=694d5765fc71500b worker/1 here",
                 NAME + " lease keep-alive 694d5765fc71500b",
@@ -399,8 +358,8 @@ public final class CommandSpecs {
                 NAME + " lease revoke 694d5765fc71500b");
     }
 
-    private static CommandSpec lock() {
-        CommandSpec lock =
+    private static CommandDefinition lock() {
+        CommandDefinition lock =
                 leaf(
                         "lock",
                         "<name> [-- <program> [arguments]]",
@@ -417,8 +376,8 @@ public final class CommandSpecs {
         return withExamples(lock, NAME + " lock reports -- ./write-reports --all");
     }
 
-    private static CommandSpec elect() {
-        CommandSpec elect =
+    private static CommandDefinition elect() {
+        CommandDefinition elect =
                 leaf(
                         "elect",
                         "<name> <proposal>",
@@ -432,22 +391,21 @@ public final class CommandSpecs {
                         "<n>"));
         addOption(
                 elect,
-                OptionSpec.builder("-l", "--listen")
-                        .type(boolean.class)
-                        .description("Do not campaign; print the leader whenever it changes."));
+                booleanFlag("--listen", "Do not campaign; print the leader whenever it changes.")
+                        .withShortName("-l"));
         return withExamples(elect, NAME + " elect boss here:8080", NAME + " elect -l boss");
     }
 
-    private static CommandSpec alarm() {
+    private static CommandDefinition alarm() {
         return withExamples(
                 group("alarm", "list|disarm", "Manages alarms, such as NOSPACE.")
-                        .addSubcommand("disarm", leaf("alarm disarm", "", "Clears all alarms."))
-                        .addSubcommand("list", leaf("alarm list", "", "Lists the active alarms.")),
+                        .addSubcommand(leaf("alarm disarm", "", "Clears all alarms."))
+                        .addSubcommand(leaf("alarm list", "", "Lists the active alarms.")),
                 NAME + " alarm list");
     }
 
-    private static CommandSpec defrag() {
-        CommandSpec defrag =
+    private static CommandDefinition defrag() {
+        CommandDefinition defrag =
                 leaf(
                         "defrag",
                         "",
@@ -458,8 +416,8 @@ public final class CommandSpecs {
         return withExamples(defrag, NAME + " defrag --cluster");
     }
 
-    private static CommandSpec watch() {
-        CommandSpec watch =
+    private static CommandDefinition watch() {
+        CommandDefinition watch =
                 leaf(
                         "watch",
                         "<key> [range_end] [-- <program> [arguments]]",
@@ -490,13 +448,13 @@ public final class CommandSpecs {
                 NAME + " watch greeting -- sh -c 'echo $ETCD_WATCH_VALUE'");
     }
 
-    private static CommandSpec member() {
-        CommandSpec member =
+    private static CommandDefinition member() {
+        CommandDefinition member =
                 group(
                         "member",
                         "list|add|remove|update|promote",
                         "Manages the members of the cluster.");
-        CommandSpec add =
+        CommandDefinition add =
                 leaf(
                         "member add",
                         "<name> --peer-urls=<url,...>",
@@ -508,34 +466,31 @@ public final class CommandSpecs {
                 booleanFlag(
                         "--learner",
                         "Add the member as a learner, which does not vote until it is promoted."));
-        CommandSpec list = leaf("member list", "", "Lists the members of the cluster.");
+        CommandDefinition list = leaf("member list", "", "Lists the members of the cluster.");
         addOption(list, consistencyFlag());
-        CommandSpec update =
+        CommandDefinition update =
                 leaf(
                         "member update",
                         "<id> --peer-urls=<url,...>",
                         "Changes the peer URLs of a member.");
         addOption(update, peerUrlsFlag());
         return withExamples(
-                member.addSubcommand("add", add)
-                        .addSubcommand("list", list)
+                member.addSubcommand(add)
+                        .addSubcommand(list)
                         .addSubcommand(
-                                "promote",
                                 leaf("member promote", "<id>", "Promotes a learner to a voter."))
                         .addSubcommand(
-                                "readmit",
                                 leaf(
                                         "member readmit",
                                         "<id>",
                                         "Re-admits a member whose data was wiped, rolled back or"
                                                 + " cloned."))
                         .addSubcommand(
-                                "remove",
                                 leaf(
                                         "member remove",
                                         "<id>",
                                         "Removes a member, which then shuts down."))
-                        .addSubcommand("update", update),
+                        .addSubcommand(update),
                 NAME + " member list -w table",
                 NAME + " member add d --peer-urls=http://10.0.0.4:2380",
                 NAME + " member update 8e9e05c52164694d --peer-urls=http://10.0.0.5:2380",
@@ -543,7 +498,7 @@ public final class CommandSpecs {
                 NAME + " member remove 8e9e05c52164694d");
     }
 
-    private static CommandSpec moveLeader() {
+    private static CommandDefinition moveLeader() {
         return withExamples(
                 leaf(
                         "move-leader",
@@ -553,35 +508,35 @@ public final class CommandSpecs {
                 NAME + " --endpoints 10.0.0.1:2379,10.0.0.2:2379 move-leader 8e9e05c52164694d");
     }
 
-    private static CommandSpec snapshot() {
-        CommandSpec snapshot =
+    private static CommandDefinition snapshot() {
+        CommandDefinition snapshot =
                 group(
                         "snapshot",
                         "save|status|restore",
                         "Saves, inspects and restores backups.",
                         "status and restore work on a file and need no cluster.",
                         "For their flags, run: " + NAME + " snapshot restore --help");
-        CommandSpec save =
+        CommandDefinition save =
                 leaf(
                         "snapshot save",
                         "<filename>",
                         "Saves a snapshot of one endpoint's store to a file.",
                         "There is no timeout unless --command-timeout is given.");
-        save.addOption(
+        addOption(
+                save,
                 stringFlag(
-                                "--backup-format",
-                                "Set the file format. etcd's tools can restore only etcd (default:"
-                                        + " the member's --backup-format).",
-                                "<etcd|jangada>")
-                        .build());
+                        "--backup-format",
+                        "Set the file format. etcd's tools can restore only etcd (default:"
+                                + " the member's --backup-format).",
+                        "<etcd|jangada>"));
         return withExamples(
-                snapshot.addSubcommand("save", save),
+                snapshot.addSubcommand(save),
                 NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
                 NAME + " snapshot status backup.db -w table",
                 NAME + " snapshot restore backup.db --data-dir new.jangada");
     }
 
-    private static OptionSpec.Builder consistencyFlag() {
+    private static FlagDefinition consistencyFlag() {
         return stringFlag(
                 "--consistency",
                 "Use l for a linearizable read, or s for a serializable read, which may be stale"
@@ -589,82 +544,48 @@ public final class CommandSpecs {
                 "<l|s>");
     }
 
-    private static OptionSpec.Builder peerUrlsFlag() {
-        return OptionSpec.builder("--peer-urls")
-                .type(List.class)
-                .auxiliaryTypes(String.class)
-                .splitRegex(",")
-                .paramLabel("<url,...>")
-                .hideParamSyntax(true)
-                .description(
-                        "Set the comma-separated URLs at which the other members reach this one"
-                                + " (required).");
+    private static FlagDefinition peerUrlsFlag() {
+        return listFlag(
+                "--peer-urls",
+                "Set the comma-separated URLs at which the other members reach this one"
+                        + " (required).",
+                "<url,...>");
     }
 
     /** Creates a runnable command, which accepts any number of positional arguments. */
-    static CommandSpec leaf(String path, String synopsis, String... description) {
-        CommandSpec leaf = group(path, synopsis, description);
-        return leaf.addPositional(
-                PositionalParamSpec.builder()
-                        .index("0..*")
-                        .arity("0..*")
-                        .type(List.class)
-                        .auxiliaryTypes(String.class)
-                        .hidden(true)
-                        .build());
+    static CommandDefinition leaf(String path, String synopsis, String... description) {
+        return group(path, synopsis, description);
     }
 
     /** Creates a command that only groups subcommands. */
-    static CommandSpec group(String path, String synopsis, String... description) {
-        CommandSpec spec = CommandSpec.create().name(path.substring(path.lastIndexOf(' ') + 1));
-        spec.usageMessage()
-                .descriptionHeading("%n")
-                .description(description)
-                .commandListHeading("%nCommands:%n")
-                .sortOptions(true)
-                .customSynopsis(NAME + " " + path + " [flags] " + synopsis);
-        return spec;
+    static CommandDefinition group(String path, String synopsis, String... description) {
+        return new CommandDefinition(
+                path.substring(path.lastIndexOf(' ') + 1),
+                NAME + " " + path + " [flags] " + synopsis,
+                List.of(description));
     }
 
-    static CommandSpec withExamples(CommandSpec spec, String... lines) {
-        String[] footer = new String[lines.length + 2];
-        footer[0] = "";
-        footer[1] = "Examples:";
-        for (int i = 0; i < lines.length; i++) {
-            footer[i + 2] =
-                    "  "
-                            + lines[i].replace(
-                                    "%", "%%"); // picocli treats these lines as format strings
-        }
-        spec.usageMessage().footer(footer);
-        return spec;
+    static CommandDefinition withExamples(CommandDefinition command, String... lines) {
+        return command.addExamples(List.of(lines));
     }
 
-    private static String[] concat(String[] first, String... second) {
-        String[] both = new String[first.length + second.length];
-        System.arraycopy(first, 0, both, 0, first.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
+    static void addOption(CommandDefinition command, FlagDefinition flag) {
+        command.addFlag(flag);
     }
 
-    static void addOption(CommandSpec spec, OptionSpec.Builder option) {
-        spec.addOption(option.build());
+    static FlagDefinition booleanFlag(String name, String description) {
+        return new FlagDefinition(List.of(name), ValueType.BOOLEAN, "", description);
     }
 
-    static OptionSpec.Builder booleanFlag(String name, String description) {
-        return OptionSpec.builder(name).type(boolean.class).description(description);
+    private static FlagDefinition interactiveFlag(String description) {
+        return booleanFlag("--interactive", description).withShortName("-i");
     }
 
-    private static OptionSpec.Builder interactiveFlag(String description) {
-        return OptionSpec.builder("-i", "--interactive")
-                .type(boolean.class)
-                .description(description);
+    static FlagDefinition stringFlag(String name, String description, String label) {
+        return new FlagDefinition(List.of(name), ValueType.STRING, label, description);
     }
 
-    static OptionSpec.Builder stringFlag(String name, String description, String label) {
-        return OptionSpec.builder(name)
-                .type(String.class)
-                .paramLabel(label)
-                .description(description);
+    private static FlagDefinition listFlag(String name, String description, String label) {
+        return new FlagDefinition(List.of(name), ValueType.LIST, label, description);
     }
 }

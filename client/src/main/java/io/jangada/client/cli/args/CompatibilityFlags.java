@@ -1,13 +1,11 @@
 package io.jangada.client.cli.args;
 
+import io.jangada.client.cli.args.FlagDefinition.ValueType;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ScopeType;
-
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.logging.Handler;
@@ -25,25 +23,20 @@ public final class CompatibilityFlags {
 
     private CompatibilityFlags() {}
 
-    static void addTo(CommandSpec root) {
-        addHidden(root, String.class, "--keepalive-time");
-        addHidden(root, String.class, "--keepalive-timeout");
-        addHidden(root, String.class, "--max-request-bytes");
-        addHidden(root, String.class, "--max-recv-bytes");
-        addHidden(root, boolean.class, "--insecure-transport");
-        addHidden(root, boolean.class, "--debug");
-        addHidden(root, String.class, "-d", "--discovery-srv");
-        addHidden(root, String.class, "--discovery-srv-name");
-        addHidden(root, boolean.class, "--insecure-discovery");
+    static void addTo(CommandDefinition root) {
+        addHidden(root, ValueType.STRING, "--keepalive-time");
+        addHidden(root, ValueType.STRING, "--keepalive-timeout");
+        addHidden(root, ValueType.STRING, "--max-request-bytes");
+        addHidden(root, ValueType.STRING, "--max-recv-bytes");
+        addHidden(root, ValueType.BOOLEAN, "--insecure-transport");
+        addHidden(root, ValueType.BOOLEAN, "--debug");
+        addHidden(root, ValueType.STRING, "-d", "--discovery-srv");
+        addHidden(root, ValueType.STRING, "--discovery-srv-name");
+        addHidden(root, ValueType.BOOLEAN, "--insecure-discovery");
     }
 
-    private static void addHidden(CommandSpec root, Class<?> type, String... names) {
-        root.addOption(
-                OptionSpec.builder(names)
-                        .type(type)
-                        .scopeType(ScopeType.INHERIT)
-                        .hidden(true)
-                        .build());
+    private static void addHidden(CommandDefinition root, ValueType type, String... names) {
+        root.addInheritedFlag(new FlagDefinition(List.of(names), type, "", ""));
     }
 
     /**

@@ -3,14 +3,11 @@ package io.jangada.client.cli.command;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Watcher;
-import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.CommandSpecs;
+import io.jangada.client.cli.args.PicocliParser;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
-
-import picocli.CommandLine.ParameterException;
 
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -79,13 +76,6 @@ public final class InteractiveWatchCommand {
             } else {
                 startWatch(parseWatch(words), threads);
             }
-        } catch (ParameterException invalid) {
-            console.err(
-                    "Invalid command "
-                            + handleLine
-                            + " ("
-                            + CommandFlags.describeSyntaxError(invalid)
-                            + ")\n");
         } catch (CommandException invalid) {
             console.err("Invalid command " + handleLine + " (" + invalid.getMessage() + ")\n");
         }
@@ -99,12 +89,7 @@ public final class InteractiveWatchCommand {
             throw new CommandException("command type or key is not provided");
         }
         List<String> arguments = words.subList(1, words.size());
-        return WatchCommand.of(
-                new CommandFlags(
-                        List.of(
-                                CommandSpecs.parse(
-                                        CommandSpecs.embeddedCommand("watch"), arguments))),
-                environment);
+        return WatchCommand.of(PicocliParser.parseEmbedded("watch", arguments), environment);
     }
 
     private void startWatch(WatchCommand command, ExecutorService threads)

@@ -5,14 +5,12 @@ import io.jangada.client.Compare.Property;
 import io.jangada.client.Compare.Relation;
 import io.jangada.client.Operation;
 import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.CommandSpecs;
+import io.jangada.client.cli.args.PicocliParser;
+import io.jangada.client.cli.args.PlainCommandParser;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
 import io.jangada.client.cli.text.GoStringScanner;
-
-import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
 
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -68,25 +66,22 @@ public record TxnScriptParser(CommandConsole console, boolean interactive) {
         if (!List.of("get", "put", "del").contains(name)) {
             throw new CommandException("invalid txn request: " + line);
         }
-        CommandLine command = CommandSpecs.embeddedCommand(name);
-        CommandFlags flags;
-        try {
-            flags =
-                    new CommandFlags(
-                            List.of(CommandSpecs.parse(command, words.subList(1, words.size()))));
-        } catch (ParameterException syntaxError) {
-            throw new CommandException(
-                    "invalid txn request: "
-                            + line
-                            + " ("
-                            + CommandFlags.describeSyntaxError(syntaxError)
-                            + ")");
-        }
+        CommandFlags flags = parseFlags(name, words.subList(1, words.size()), line);
         return switch (name) {
             case "get" -> KvArgumentParser.parseGet(flags);
             case "put" -> KvArgumentParser.parsePut(flags, withoutInput());
             default -> KvArgumentParser.parseDelete(flags, console);
         };
+    }
+
+    private static CommandFlags parseFlags(String name, List<String> arguments, String line) {
+        CommandFlags plain = PlainCommandParser.parseEmbedded(name, arguments);
+        try {
+            return plain != null ? plain : PicocliParser.parseEmbedded(name, arguments);
+        } catch (CommandException syntaxError) {
+            throw new CommandException(
+                    "invalid txn request: " + line + " (" + syntaxError.getMessage() + ")");
+        }
     }
 
     /**

@@ -11,10 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -24,12 +22,7 @@ import java.util.Map;
  */
 final class ArgumentSyntaxTest {
     private static CommandFlags parse(String... arguments) {
-        List<ParseResult> path = new ArrayList<>();
-        path.add(CommandSpecs.parse(CommandSpecs.all(), List.of(arguments)));
-        while (path.getLast().hasSubcommand()) {
-            path.add(path.getLast().subcommand());
-        }
-        return new CommandFlags(path);
+        return PicocliParser.flags(PicocliParser.parse(PicocliModel.all(), List.of(arguments)));
     }
 
     private static GlobalFlags settings(String... arguments) {
@@ -46,8 +39,8 @@ final class ArgumentSyntaxTest {
                     --keys-only --prefix=true get k | get | --keys-only | true | [k]
                     --cluster=true endpoint health | endpoint health | --cluster | true | []
                     lease --keys=true timetolive 1 | lease timetolive | --keys | true | [1]
-                    member -w json list | member list | -w | json | []
-                    -wjson get k | get | -w | json | [k]
+                    member -w json list | member list | --write-out | json | []
+                    -wjson get k | get | --write-out | json | [k]
                     --hex get k | get | --hex | true | [k]
                     --password get get k | get | --password | get | [k]
                     --password -w get k | get | --password | -w | [k]
@@ -55,20 +48,19 @@ final class ArgumentSyntaxTest {
                     --password --hex=1 get k | get | --password | --hex=1 | [k]
                     get k --prefix=1 | get | --prefix | true | [k]
                     get k --prefix=F | get | --prefix | false | [k]
-                    txn -i=t | txn | -i | true | []
+                    txn -i=t | txn | --interactive | true | []
                     put --prev-kv -- --hex=1 -w | put | --prev-kv | true | [--hex=1, -w]
                     put k -5 --prev-kv | put | --prev-kv | true | [k, -5]
                     put help get --prev-kv | put | --prev-kv | true | [help, get]
-                    mem li -w json | member list | -w | json | []
+                    mem li -w json | member list | --write-out | json | []
                     compac 1 --physical | compaction | --physical | true | [1]
                     --endpoints h:1 help member add | member add | --help | true | []
                     """)
     void findsCommandFlagAndArguments(
             String line, String command, String flag, String value, String arguments) {
         CommandFlags flags = parse(line.split(" "));
-        ParseResult leaf = flags.path().getLast();
-        assertThat(leaf.commandSpec().qualifiedName()).isEqualTo("jangada " + command);
-        assertThat(leaf.<Object>matchedOptionValue(flag, "absent")).hasToString(value);
+        assertThat(String.join(" ", flags.command())).isEqualTo(command);
+        assertThat(flags.values().get(flag)).hasToString(value);
         assertThat(flags.arguments()).hasToString(arguments);
     }
 

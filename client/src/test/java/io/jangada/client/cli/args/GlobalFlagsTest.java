@@ -25,7 +25,7 @@ final class GlobalFlagsTest {
 
     private static GlobalFlags settings(Map<String, String> environment, String... arguments) {
         return GlobalFlags.of(
-                new CommandFlags(List.of(CommandSpecs.all().parseArgs(arguments))), environment);
+                PicocliParser.flags(PicocliModel.all().parseArgs(arguments)), environment);
     }
 
     private static boolean usesTls(GlobalFlags settings, String endpoint) {
@@ -53,8 +53,8 @@ final class GlobalFlagsTest {
     }
 
     private static ClientTlsConfig destinationTls(String flag) {
-        ParseResult root = CommandSpecs.all().parseArgs("make-mirror", flag, "h:1");
-        CommandFlags flags = new CommandFlags(List.of(root, root.subcommand()));
+        ParseResult root = PicocliModel.all().parseArgs("make-mirror", flag, "h:1");
+        CommandFlags flags = PicocliParser.flags(root);
         CommandConsole console =
                 new CommandConsole(InputStream.nullInputStream(), System.out, System.err);
         return new MirrorCommand(

@@ -16,7 +16,8 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.CommandSpecs;
+import io.jangada.client.cli.args.PicocliModel;
+import io.jangada.client.cli.args.PicocliParser;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.testing.BackgroundCommand;
 import io.jangada.client.testing.EtcdProcess;
@@ -70,9 +71,7 @@ final class CheckCommandsTest {
             Check check,
             String... flags)
             throws Exception {
-        CommandFlags parsed =
-                new CommandFlags(
-                        List.of(CommandSpecs.all().parseArgs(flags).subcommand().subcommand()));
+        CommandFlags parsed = PicocliParser.flags(PicocliModel.all().parseArgs(flags));
         try (Client client = Client.connect(endpoint);
                 BackgroundCommand running =
                         BackgroundCommand.start(console -> {

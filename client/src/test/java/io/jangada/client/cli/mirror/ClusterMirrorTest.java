@@ -10,8 +10,9 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.CommandSpecs;
 import io.jangada.client.cli.args.GlobalFlags;
+import io.jangada.client.cli.args.PicocliModel;
+import io.jangada.client.cli.args.PicocliParser;
 import io.jangada.client.testing.BackgroundCommand;
 import io.jangada.client.testing.EtcdProcess;
 import io.jangada.client.testing.EtcdProcess.Output;
@@ -255,15 +256,13 @@ final class ClusterMirrorTest {
             client.put("a/1", "x");
             client.put("a/2", "x");
             CommandFlags flags =
-                    new CommandFlags(
-                            List.of(
-                                    CommandSpecs.all()
-                                            .parseArgs(
-                                                    "make-mirror",
-                                                    "--prefix=a/",
-                                                    "--dest-prefix=o/",
-                                                    address(port))
-                                            .subcommand()));
+                    PicocliParser.flags(
+                            PicocliModel.all()
+                                    .parseArgs(
+                                            "make-mirror",
+                                            "--prefix=a/",
+                                            "--dest-prefix=o/",
+                                            address(port)));
             GlobalFlags settings = GlobalFlags.of(flags, Map.of());
             try (BackgroundCommand mirror =
                     BackgroundCommand.start(console -> {

@@ -1,0 +1,28 @@
+package io.jangada.client.cli.args;
+
+import java.util.List;
+
+/**
+ * One flag of a command.
+ *
+ * @param names the short name, if any, and then the long name, each with its dashes
+ * @param label the placeholder for the value in the help
+ * @param description the help text; empty for a flag that the help omits
+ */
+record FlagDefinition(List<String> names, ValueType type, String label, String description) {
+
+    enum ValueType {
+        BOOLEAN,
+        STRING,
+        /** Comma-separated strings. Repeating the flag adds to the list. */
+        LIST
+    }
+
+    String longName() {
+        return names.getLast();
+    }
+
+    FlagDefinition withShortName(String shortName) {
+        return new FlagDefinition(List.of(shortName, longName()), type, label, description);
+    }
+}

@@ -1,0 +1,105 @@
+package io.jangada.client.cli.args;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ScopeType;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds picocli's model from the command definitions. */
+public final class PicocliModel {
+    private static final List<String> ROOT_FOOTER =
+            List.of(
+                    "",
+                    "Every global flag has an environment variable, such as ETCDCTL_ENDPOINTS",
+                    "or ETCDCTL_WRITE_OUT. A flag overrides its variable.",
+                    "Exit status: 0 on success, 1 on failure, 130 if interrupted.");
+
+    private PicocliModel() {}
+
+    /** Builds the whole command tree. */
+    public static CommandLine all() {
+        return of(CommandSpecs.root());
+    }
+
+    static CommandLine of(CommandDefinition command) {
+        return HelpRenderer.install(spec(command))
+                .setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(true)
+                .setAllowOptionsAsOptionParameters(true)
+                .setInterpolateVariables(false);
+    }
+
+    private static CommandSpec spec(CommandDefinition command) {
+        CommandSpec spec =
+                CommandSpec.create()
+                        .name(command.name())
+                        .aliases(command.aliases().toArray(String[]::new));
+        spec.usageMessage()
+                .descriptionHeading("%n")
+                .description(command.description().toArray(String[]::new))
+                .commandListHeading("%nCommands:%n")
+                .sortOptions(true)
+                .customSynopsis(command.synopsis())
+                .footer(footer(command).toArray(String[]::new));
+        if (command.subcommands().isEmpty()) {
+            spec.addPositional(
+                    PositionalParamSpec.builder()
+                            .index("0..*")
+                            .arity("0..*")
+                            .type(List.class)
+                            .auxiliaryTypes(String.class)
+                            .hidden(true)
+                            .build());
+        }
+        for (CommandDefinition subcommand : command.subcommands()) {
+            spec.addSubcommand(subcommand.name(), spec(subcommand));
+        }
+        for (FlagDefinition flag : command.flags()) {
+            spec.addOption(option(flag).build());
+        }
+        for (FlagDefinition flag : command.inheritedFlags()) {
+            spec.addOption(option(flag).scopeType(ScopeType.INHERIT).build());
+        }
+        return spec;
+    }
+
+    private static List<String> footer(CommandDefinition command) {
+        if (command.examples().isEmpty()) {
+            return List.of();
+        }
+        List<String> footer = new ArrayList<>(List.of("", "Examples:"));
+        // picocli treats these lines as format strings.
+        command.examples().forEach(line -> footer.add("  " + line.replace("%", "%%")));
+        if (command.name().equals(CommandSpecs.NAME)) {
+            footer.addAll(ROOT_FOOTER);
+        }
+        return footer;
+    }
+
+    private static OptionSpec.Builder option(FlagDefinition flag) {
+        OptionSpec.Builder option =
+                OptionSpec.builder(flag.names().toArray(String[]::new))
+                        .usageHelp(flag.longName().equals(CommandSpecs.HELP_FLAG));
+        if (flag.description().isEmpty()) {
+            option.hidden(true);
+        } else {
+            option.description(flag.description());
+        }
+        if (!flag.label().isEmpty()) {
+            option.paramLabel(flag.label());
+        }
+        return switch (flag.type()) {
+            case BOOLEAN -> option.type(boolean.class);
+            case STRING -> option.type(String.class);
+            case LIST ->
+                    option.type(List.class)
+                            .auxiliaryTypes(String.class)
+                            .splitRegex(",")
+                            .hideParamSyntax(true);
+        };
+    }
+}

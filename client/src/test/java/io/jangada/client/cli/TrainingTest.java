@@ -1,0 +1,13 @@
+package io.jangada.client.cli;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import org.junit.jupiter.api.Test;
+
+/** A clone's build ignores a failed training, and client commands then start slowly. */
+final class TrainingTest {
+    @Test
+    void everyTrainedCommandSucceeds() {
+        assertThatCode(Training::run).doesNotThrowAnyException();
+    }
+}
