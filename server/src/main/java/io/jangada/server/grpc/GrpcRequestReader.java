@@ -129,6 +129,16 @@ final class GrpcRequestReader implements RequestBody.Listener {
         }
     }
 
+    /** An incomplete call counts as in flight, so a client that has died must not keep it. */
+    @Override
+    public void onStalled() {
+        if (singleRequestMemory != null) {
+            call.abort(
+                    Status.DEADLINE_EXCEEDED.withDescription(
+                            "the client has stopped sending its request"));
+        }
+    }
+
     private void onWaitEnded(boolean granted) {
         if (granted) {
             hasTurn = true;

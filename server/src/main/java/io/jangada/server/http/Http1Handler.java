@@ -47,9 +47,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
                         .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
                         .setMaxHeaderSize(ClientConnection.HEADER_BYTES_MAX)
                         .setMaxChunkSize(CHUNK_BYTES_MAX);
+        // The encoder is first, so that a WebSocket's decoder can send its close frame through it.
         return List.of(
-                new HttpRequestDecoder(limits),
                 new HttpResponseEncoder(),
+                new HttpRequestDecoder(limits),
                 new Http1Handler(connection));
     }
 

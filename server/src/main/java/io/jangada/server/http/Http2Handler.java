@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
@@ -22,6 +23,8 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.Future;
@@ -52,8 +55,12 @@ final class Http2Handler extends Http2ConnectionHandler {
      */
     private static final int UNSENT_BYTES_MAX = 1 << 20;
 
+    /** An incomplete request is stalled if nothing of it arrives between two checks. */
+    static final long STALL_CHECK_SECONDS = 15;
+
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
+    private @Nullable Future<?> stallCheck;
 
     private Http2Handler(
             Http2ConnectionDecoder decoder,
@@ -73,8 +80,21 @@ final class Http2Handler extends Http2ConnectionHandler {
         Http2Handler http2 = new Builder(client).build(settings.streamsMax());
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
-                ? List.of(http2)
-                : List.of(new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS), http2);
+                ? List.of(new ReadGate(), http2)
+                : List.of(
+                        new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS),
+                        new ReadGate(),
+                        http2);
+    }
+
+    /** Netty's HTTP/2 handler asks for the next read even if automatic reading is off. */
+    private static final class ReadGate extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (context.channel().config().isAutoRead()) {
+                context.read();
+            }
+        }
     }
 
     @Override
@@ -138,6 +158,43 @@ final class Http2Handler extends Http2ConnectionHandler {
         client.scheduleFlush();
     }
 
+    private void scheduleStallCheck(ChannelHandlerContext context) {
+        if (stallCheck == null) {
+            stallCheck =
+                    context.executor()
+                            .schedule(
+                                    () -> checkStalls(context),
+                                    STALL_CHECK_SECONDS,
+                                    TimeUnit.SECONDS);
+        }
+    }
+
+    private void checkStalls(ChannelHandlerContext context) {
+        stallCheck = null;
+        try {
+            Http2Stream _ =
+                    connection()
+                            .forEachActiveStream(stream -> {
+                                if (stream.getProperty(exchangeKey)
+                                                instanceof Http2Exchange exchange
+                                        && exchange.body.checkProgress()) {
+                                    scheduleStallCheck(context);
+                                }
+                                return true;
+                            });
+        } catch (Http2Exception failed) {
+            onError(context, false, failed);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+        if (stallCheck != null) {
+            stallCheck.cancel(false);
+        }
+        super.channelInactive(context);
+    }
+
     /** Frames that were under way when their stream closed are normal, and need no answer. */
     @Override
     protected void onStreamError(
@@ -170,6 +227,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                 exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
                 stream.setProperty(exchangeKey, exchange);
                 exchange.start();
+                scheduleStallCheck(context);
             }
             if (endOfStream) {
                 exchange.body.receiveEnd();

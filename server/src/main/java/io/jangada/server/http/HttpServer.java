@@ -53,7 +53,14 @@ public final class HttpServer implements AutoCloseable {
      * @param plaintext whether clients may connect without TLS
      * @param tls null if clients may not connect with TLS
      */
-    public record Port(SocketAddress address, boolean plaintext, @Nullable SslContext tls) {}
+    public record Port(SocketAddress address, boolean plaintext, @Nullable SslContext tls) {
+        public Port {
+            if (!plaintext && tls == null) {
+                throw new IllegalArgumentException(
+                        address + " requires TLS, but has no certificate");
+            }
+        }
+    }
 
     private final Settings settings;
     private final HttpHandler handler;

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
     /**
-     * A client has this long to send the bytes that identify its protocol, and as long again for
-     * its TLS handshake. Silent clients would otherwise use up the connection limit.
+     * A client has this long to send the bytes that identify its protocol, as long for its TLS
+     * handshake, and as long again for the first bytes after that. Silent clients would otherwise
+     * use up the connection limit.
      */
     private static final long TIMEOUT_SECONDS = 10;
 
@@ -49,14 +50,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        if (connection.tls == null) {
-            timer =
-                    context.executor()
-                            .schedule(
-                                    () -> ClientConnection.closeSocket(context.channel()),
-                                    TIMEOUT_SECONDS,
-                                    TimeUnit.SECONDS);
-        }
+        long seconds = connection.tls == null ? TIMEOUT_SECONDS : 2 * TIMEOUT_SECONDS;
+        timer =
+                context.executor()
+                        .schedule(
+                                () -> ClientConnection.closeSocket(context.channel()),
+                                seconds,
+                                TimeUnit.SECONDS);
     }
 
     @Override

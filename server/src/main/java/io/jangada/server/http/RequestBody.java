@@ -20,6 +20,9 @@ public final class RequestBody {
         void onData(ByteBuf data);
 
         void onEnd();
+
+        /** Called, over HTTP/2 only, when the client has sent nothing of the body for a while. */
+        default void onStalled() {}
     }
 
     private record Skipping(Runnable then) implements Listener {
@@ -45,6 +48,7 @@ public final class RequestBody {
     private boolean paused;
     private boolean delivering;
     private boolean complete;
+    private boolean progressed = true;
 
     RequestBody(HttpExchange exchange) {
         this.exchange = exchange;
@@ -88,6 +92,7 @@ public final class RequestBody {
 
     /** Returns how many of the bytes have to wait. */
     int receive(ByteBuf data) {
+        progressed |= data.isReadable();
         if (backlog == null) {
             deliver(data);
         }
@@ -101,6 +106,15 @@ public final class RequestBody {
     void receiveEnd() {
         complete = true;
         deliverEnd();
+    }
+
+    /** Reports a stall if nothing has arrived since the last check. Returns false if complete. */
+    boolean checkProgress() {
+        if (!complete && !progressed) {
+            listener.onStalled();
+        }
+        progressed = false;
+        return !complete;
     }
 
     /** Returns whether the client has sent all of the request. */

@@ -88,7 +88,7 @@ public final class WebSocket {
         WebSocket socket = new WebSocket(connection);
         ChannelPipeline pipeline = connection.channel.pipeline();
         FrameHandler frames = socket.new FrameHandler();
-        // First, because the handshake passes on the frames that followed the request.
+        // First, because the handshake may pass on frames that followed the request.
         pipeline.addBefore(pipeline.context(http1).name(), null, frames);
         try {
             ChannelFuture _ =

@@ -7,7 +7,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -251,6 +253,70 @@ final class HttpServerTest {
         client.writeInbound("a batch is committed");
         assertThat(exchanges).hasSize(3).allMatch(HttpExchange::hasEnded);
         assertThat(flushes).hasValue(1);
+    }
+
+    @Test
+    void stopsReadingFromAnHttp2ClientThatReadsNoHeaders() {
+        handler =
+                exchange ->
+                        exchange.writeHeaders(
+                                new DefaultHttp2Headers()
+                                        .status("200")
+                                        .add("a", "~".repeat(400_000)),
+                                true);
+        EmbeddedChannel client = connect(null);
+        send(client, PREFACE);
+        AtomicInteger reads = new AtomicInteger();
+        ChannelHandler fullSocket =
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void flush(ChannelHandlerContext context) {}
+
+                    @Override
+                    public void read(ChannelHandlerContext context) {
+                        reads.incrementAndGet();
+                    }
+                };
+        client.pipeline().addFirst(fullSocket);
+        send(client, http2Get(1) + http2Get(3));
+        assertThat(reads.getAndSet(0)).isPositive();
+        send(client, http2Get(5));
+        assertThat(reads).hasValue(0);
+
+        client.pipeline().remove(fullSocket);
+        client.flushOutbound();
+        assertThat(client.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void reportsABodyOfWhichNothingArrivesBetweenTwoChecks() {
+        AtomicInteger stalls = new AtomicInteger();
+        handler =
+                exchange ->
+                        exchange.body()
+                                .read(
+                                        new RequestBody.Listener() {
+                                            @Override
+                                            public void onData(ByteBuf data) {
+                                                data.skipBytes(data.readableBytes());
+                                            }
+
+                                            @Override
+                                            public void onEnd() {}
+
+                                            @Override
+                                            public void onStalled() {
+                                                stalls.incrementAndGet();
+                                            }
+                                        });
+        EmbeddedChannel client = connect(null);
+        send(client, PREFACE + http2Get(1) + frame(HEADERS, 4, 3, "\u0083\u0086\u0084"));
+        advance(client, Http2Handler.STALL_CHECK_SECONDS * 1000);
+        send(client, frame(0, 0, 3, "x"));
+        advance(client, Http2Handler.STALL_CHECK_SECONDS * 1000);
+        assertThat(stalls).hasValue(0);
+        advance(client, Http2Handler.STALL_CHECK_SECONDS * 1000);
+        assertThat(stalls).hasValue(1);
     }
 
     @Test
