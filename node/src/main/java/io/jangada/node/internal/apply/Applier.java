@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
@@ -120,6 +121,12 @@ public final class Applier<R> implements Part {
 
     /** The restorer of the snapshot that is being restored, or null. */
     private @Nullable Loader restorer;
+
+    /**
+     * The restores that are queued or running. The driver counts them up, so none can start while
+     * it completes a direct read.
+     */
+    private final AtomicInteger pendingRestores = new AtomicInteger();
 
     /** Set by the driver, cleared by the apply thread. */
     private volatile boolean snapshotRequested;
@@ -205,6 +212,7 @@ public final class Applier<R> implements Part {
 
     /** Queues a restore from the snapshot that the given queue delivers. Driver thread. */
     public void restore(SnapshotChunkQueue chunks) {
+        pendingRestores.incrementAndGet();
         enqueue(new Restore(chunks));
     }
 
@@ -249,8 +257,9 @@ public final class Applier<R> implements Part {
 
     /** Completes {@code batch} as soon as {@code readIndex} is applied. Driver thread. */
     public void read(long readIndex, PendingReads.ReadBatch batch) {
+        boolean direct = batch.direct && pendingRestores.get() == 0;
         long published = lastApplied;
-        if (batch.direct && readIndex <= published && !failed && coversStoredState(published)) {
+        if (direct && readIndex <= published && !failed && coversStoredState(published)) {
             reads.complete(batch, new ReadOutcome.Ready(published));
             return;
         }
@@ -485,6 +494,7 @@ public final class Applier<R> implements Part {
         proposals.onSnapshotRestored(deduplication.highestSequence(self, boot));
         machine.applied(chunks.index());
         lastApplied = chunks.index();
+        pendingRestores.decrementAndGet();
         publishOwnFragment();
         inbox.report(new DriverInbox.EntriesApplied(lastApplied, 0));
         return true;

@@ -93,6 +93,34 @@ class ApplierTest {
     }
 
     @Test
+    void directReadIsLeftToTheApplyThreadDuringARestore() {
+        applier.apply(1, List.of(command(1, 1), command(2, 2), command(3, 3)), _ -> 1);
+        applier.turn();
+        List<Bytes> snapshot = chunksOf(capturedSnapshots().getFirst().image());
+        SnapshotChunkQueue chunks = chunkQueue(9);
+        applier.restore(chunks);
+        CompletableFuture<ReadOutcome> queued = readDirect(3);
+        assertThat(queued).isNotDone();
+
+        snapshot.forEach(chunks::put);
+        applier.turn();
+        CompletableFuture<ReadOutcome> loading = readDirect(3);
+        assertThat(loading).isNotDone();
+
+        chunks.end();
+        applier.turn();
+        assertThat(queued).isDone();
+        assertThat(loading).isCompletedWithValue(new ReadOutcome.Ready(9));
+        assertThat(readDirect(9)).isCompletedWithValue(new ReadOutcome.Ready(9));
+    }
+
+    private CompletableFuture<ReadOutcome> readDirect(long readIndex) {
+        CompletableFuture<ReadOutcome> read = reads.offerDirect(ReadMode.READ_INDEX);
+        applier.read(readIndex, reads.take(0).getFirst());
+        return read;
+    }
+
+    @Test
     void completesProposalOnlyForMatchingProposalId() {
         PendingProposals.PendingProposal<Long> pending =
                 new PendingProposals.PendingProposal<>(Bytes.utf8("5"), 100);
