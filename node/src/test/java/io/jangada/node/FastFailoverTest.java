@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.raft.Message;
 import io.jangada.raft.Settings;
+import io.jangada.raft.Standing;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +107,77 @@ class FastFailoverTest {
             cluster.run(10 * MS);
             assertThat(cluster.all()).allMatch(each -> leader.id.equals(each.leader.get()));
         }
+    }
+
+    /** The silence after the reconnect is the longest gap between two heartbeats. */
+    @ParameterizedTest
+    @CsvSource({"100, 80, 150", "10, 40, 15"})
+    void resetOfAllConnectionsDoesNotDeposeTheLeader(
+            int heartbeatMillis, int reconnectMillis, int silenceMillis) {
+        VirtualCluster cluster = new VirtualCluster(1, 3, Settings.of(heartbeatMillis, 1_000));
+        VirtualMember leader = cluster.leader();
+        cluster.await(leader.add(1));
+        long term = leader.member.status().currentTerm();
+
+        cluster.partitioned.add(leader.id);
+        closeConnections(cluster, leader);
+        cluster.run(reconnectMillis * MS);
+        for (VirtualMember follower : followers(cluster)) {
+            follower.member.receiver().advertised(leader.id, VersionSupport.DEFAULT);
+        }
+        cluster.run(silenceMillis * MS);
+        cluster.partitioned.clear();
+        cluster.run(TIMEOUT / 3);
+
+        assertThat(leader.isLeader()).isTrue();
+        assertThat(cluster.all()).allMatch(each -> each.member.status().currentTerm() == term);
+    }
+
+    @Test
+    void connectionFromAnotherFollowerDoesNotEndTheSuspicion() {
+        VirtualCluster cluster = settled(1, 3);
+        VirtualMember leader = cluster.leader();
+        VirtualMember first = followers(cluster).getFirst();
+        VirtualMember second = followers(cluster).getLast();
+        cluster.partitioned.add(leader.id);
+        closeConnections(cluster, leader);
+        first.member.receiver().advertised(second.id, VersionSupport.DEFAULT);
+        second.member.receiver().advertised(first.id, VersionSupport.DEFAULT);
+        cluster.run(TIMEOUT / 3);
+        assertThat(first.isLeader()).isTrue();
+    }
+
+    @Test
+    void followerThatGrantedAPreVotePostponesItsCampaign() {
+        VirtualCluster cluster = settled(1, 3);
+        VirtualMember leader = cluster.leader();
+        VirtualMember first = followers(cluster).getFirst();
+        VirtualMember second = followers(cluster).getLast();
+        first.voting = false; // It wins the pre-vote, but cannot request votes yet.
+        cluster.partitioned.add(leader.id);
+        closeConnections(cluster, leader);
+        cluster.run(300 * MS);
+        assertThat(second.member.status().role()).isEqualTo(Standing.FOLLOWER);
+        cluster.run(150 * MS);
+        assertThat(second.member.status().role()).isNotEqualTo(Standing.FOLLOWER);
+    }
+
+    /** A lag of half a heartbeat interval makes the turns of the two followers coincide. */
+    @ParameterizedTest
+    @ValueSource(ints = {49, 50, 51})
+    void crossingPreVotesDoNotSplitTheVote(int lagMillis) {
+        VirtualCluster cluster = settled(1, 3);
+        cluster.inOrder = true;
+        VirtualMember leader = cluster.leader();
+        long term = leader.member.status().currentTerm();
+        cluster.partitioned.add(leader.id);
+        long start = cluster.now();
+        followers(cluster).getLast().member.receiver().lost(leader.id);
+        cluster.run(lagMillis * MS);
+        followers(cluster).getFirst().member.receiver().lost(leader.id);
+
+        assertThat(cluster.leader().member.status().currentTerm()).isEqualTo(term + 1);
+        assertThat(cluster.now() - start).isLessThan(TIMEOUT / 3);
     }
 
     @Test

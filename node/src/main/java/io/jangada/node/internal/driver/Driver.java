@@ -477,6 +477,7 @@ public final class Driver<R> implements Part {
             }
             case DriverInbox.VersionsAdvertised(var peer, var support) -> {
                 versions.onAdvertised(peer, support, members);
+                failureDetector.onConnectionAccepted(peer);
                 versionRaiser.onConnectionChanged(peer);
             }
             case DriverInbox.RemovalReported(var by) -> membership.onRemovalReported(by);
@@ -528,7 +529,8 @@ public final class Driver<R> implements Part {
 
     private void receive(DriverInbox.FrameReceived received) {
         Frame frame = received.frame();
-        if (!readmission.allows(frame.message())) {
+        if (!readmission.allows(frame.message())
+                || failureDetector.shouldDrop(frame.message(), turnNanos)) {
             return;
         }
         if (readmission.revealsLostEntries(received.from(), frame.message())) {
@@ -698,6 +700,7 @@ public final class Driver<R> implements Part {
             }
             default -> {
                 if (readmission.allows(message)) {
+                    failureDetector.onSent(to, message, turnNanos);
                     sender.send(to, leaseWaiver.addTo(message), List.of());
                 }
             }

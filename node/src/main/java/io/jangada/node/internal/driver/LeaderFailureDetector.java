@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  * timeout after a heartbeat without a {@link LeaseWaiver}, and after this member's start.
  */
 final class LeaderFailureDetector {
+    /** Covers the transport's first reconnect: a backoff of up to 20 ms, and a handshake. */
+    private static final long GRACE_MIN_NANOS = 50_000_000;
+
     private final Config config;
     private final boolean enabled;
 
@@ -35,7 +38,7 @@ final class LeaderFailureDetector {
 
     private long closedAtNanos;
 
-    /** The later of the close and the suspect's last message. */
+    /** The latest of the close, the suspect's last message and the last granted pre-vote. */
     private long silentSinceNanos;
 
     /** The time from the end of stickiness to the pre-vote. */
@@ -43,10 +46,21 @@ final class LeaderFailureDetector {
 
     private boolean stickinessEnded;
 
+    /** The state of the pre-vote that this detector has started. */
+    private enum Campaign {
+        NONE,
+        RUNNING,
+        /** It has given way to a voter with an earlier turn. It does so only once. */
+        YIELDED
+    }
+
+    private Campaign campaign = Campaign.NONE;
+    private long yieldedAtNanos;
+
     LeaderFailureDetector(Config config, boolean enabled, long now) {
         this.config = config;
         this.enabled = enabled;
-        this.graceNanos = config.core().heartbeat() * 3 / 2;
+        this.graceNanos = Math.max(config.core().heartbeat() * 3 / 2, GRACE_MIN_NANOS);
         this.promisedAtNanos = now; // It may have answered a heartbeat just before it restarted.
     }
 
@@ -63,15 +77,53 @@ final class LeaderFailureDetector {
         campaignDelayNanos = heartbeat / 4 + votersAhead(leader, members) * heartbeat / 2;
     }
 
-    /** Counts the voters that campaign before this one: by descending priority, then by id. */
+    /** A peer that connects is running, although its next heartbeat may be a while away. */
+    void onConnectionAccepted(ServerId peer) {
+        if (peer.equals(suspect)) {
+            reset();
+        }
+    }
+
     private long votersAhead(ServerId leader, Members members) {
+        return members.voters().stream()
+                .filter(voter -> !voter.equals(leader) && hasEarlierTurn(voter))
+                .count();
+    }
+
+    /** Voters campaign by descending priority, then by id. */
+    private boolean hasEarlierTurn(ServerId voter) {
         Comparator<ServerId> order =
                 Comparator.comparingInt(config.priority())
                         .reversed()
                         .thenComparing(Comparator.naturalOrder());
-        return members.voters().stream()
-                .filter(voter -> !voter.equals(leader) && order.compare(voter, config.self()) < 0)
-                .count();
+        return order.compare(voter, config.self()) < 0;
+    }
+
+    /**
+     * Gives a candidate whose pre-vote this member has granted the time to win. Each follower
+     * counts its turn from its own close, so turns can coincide. A granted vote needs no such rule,
+     * because its new term drops the suspicion.
+     */
+    void onSent(ServerId to, Message message, long now) {
+        if (!isGrantedPreVote(message)) {
+            return;
+        }
+        silentSinceNanos = now;
+        if (campaign == Campaign.RUNNING && hasEarlierTurn(to)) {
+            campaign = Campaign.YIELDED;
+            yieldedAtNanos = now;
+        }
+    }
+
+    /** Whether to drop a received message, so that a pre-vote that has yielded does not succeed. */
+    boolean shouldDrop(Message message, long now) {
+        return campaign == Campaign.YIELDED
+                && now - yieldedAtNanos < graceNanos
+                && isGrantedPreVote(message);
+    }
+
+    private static boolean isGrantedPreVote(Message message) {
+        return message instanceof Message.PreVoteReply reply && reply.granted();
     }
 
     /** Called for each message that the core receives, with a time after its arrival. */
@@ -92,6 +144,7 @@ final class LeaderFailureDetector {
     void reset() {
         suspect = null;
         stickinessEnded = false;
+        campaign = Campaign.NONE;
     }
 
     /** The time until {@link #poll} has something to do; {@link Long#MAX_VALUE} if never. */
@@ -119,6 +172,7 @@ final class LeaderFailureDetector {
             reset();
             if (mayCampaign) {
                 step.accept(new Input.ElectionElapsed());
+                campaign = Campaign.RUNNING; // After the step, whose change of role calls reset.
             }
         }
     }
