@@ -73,8 +73,8 @@ public final class GrpcTransport implements Transport {
     }
 
     /**
-     * Creates a transport that runs on other sockets than those of grpc-netty-shaded, which it then
-     * does not need.
+     * Creates a transport that runs on other sockets than those of grpc-netty-shaded. That jar may
+     * then be left off the class path, but not off the module path: this module requires it.
      *
      * @param bootGuard the guard of this member's data directory; null to detect only wiped ones
      * @param newSockets called once; {@link #close} shuts the result down
