@@ -15,6 +15,9 @@ import java.util.List;
  * only reports; {@link WalReplayer} decides what is kept.
  */
 final class WalSegmentScan {
+    private static final ByteBuffer ZERO_BLOCK =
+            ByteBuffer.allocate(WalLayout.BLOCK).asReadOnlyBuffer();
+
     final WalSegment segment;
     final long size;
     final List<ScannedRecord> records = new ArrayList<>();
@@ -119,6 +122,12 @@ final class WalSegmentScan {
     /** The position of the first non-zero byte from {@code from} on, or {@code to}. */
     static int firstNonZero(ByteBuffer bytes, int from, int to) {
         int at = from;
+        // A start reads the unused megabytes of a segment. The JVM compares blocks with vector
+        // instructions even before it has optimized this method.
+        while (to - at >= WalLayout.BLOCK
+                && bytes.slice(at, WalLayout.BLOCK).mismatch(ZERO_BLOCK) < 0) {
+            at += WalLayout.BLOCK;
+        }
         while (at + 8 <= to && bytes.getLong(at) == 0) {
             at += 8;
         }
