@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.maintenance;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -27,6 +28,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * gRPC's server reflection, which describes the services and messages to tools. It is also served
@@ -62,17 +64,24 @@ public final class ReflectionService {
 
     /** Returns the reflection services, which describe {@code known} and themselves. */
     public static List<ServerServiceDefinition> of(Collection<ServerServiceDefinition> known) {
-        ReflectionService reflection = new ReflectionService(known);
-        return NAMES.stream().map(reflection::named).toList();
+        // Building protobuf's descriptors is left to the first call, to keep the start short.
+        List<ServerServiceDefinition> described = List.copyOf(known);
+        Supplier<ReflectionService> reflection =
+                Suppliers.memoize(() -> new ReflectionService(described));
+        return NAMES.stream().map(name -> named(name, reflection)).toList();
     }
 
-    private ServerServiceDefinition named(String name) {
+    private static ServerServiceDefinition named(
+            String name, Supplier<ReflectionService> reflection) {
         var method =
                 ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
                         .setFullMethodName(name + "/ServerReflectionInfo")
                         .build();
         return ServerServiceDefinition.builder(name)
-                .addMethod(method, ServerCalls.asyncBidiStreamingCall(ReflectionStream::new))
+                .addMethod(
+                        method,
+                        ServerCalls.asyncBidiStreamingCall(
+                                out -> reflection.get().new ReflectionStream(out)))
                 .build();
     }
 
