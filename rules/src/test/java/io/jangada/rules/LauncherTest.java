@@ -427,6 +427,15 @@ final class LauncherTest {
         assertThat(run("get", "k").out()).contains("client.Main").doesNotContain("-XX:AOTCache=");
     }
 
+    @Test
+    void serverIgnoresAotCacheOlderThanAJar() throws Exception {
+        installJdkThatWritesCaches();
+        maven(building("server"));
+        assertThat(run("server").out()).contains("-XX:AOTCache=", "jangada.aotCache");
+        Files.setLastModifiedTime(sandbox.write("server/target/lib/api-0.4.0.jar", "new"), later());
+        assertThat(run("server").out()).contains("server.Main").doesNotContain("server.aot");
+    }
+
     private void installJdkThatWritesCaches() throws IOException {
         Path home = sandbox.jdk("jvm/jdk", "25");
         ScriptSandbox.script(
