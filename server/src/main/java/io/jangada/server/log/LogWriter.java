@@ -41,6 +41,7 @@ public final class LogWriter {
     private long enqueued;
     private long written;
     private boolean closed;
+    private boolean hasLastLine;
 
     private LogWriter(List<OutputStream> outputs, boolean json) {
         this.outputs = List.copyOf(outputs);
@@ -67,16 +68,19 @@ public final class LogWriter {
         }
     }
 
-    /** Writes the last line of the process, whatever the limits, and waits as {@link #flush}. */
+    /**
+     * Writes the last line of the process, whatever the limits, and waits as {@link #flush}. What
+     * other threads log afterwards is dropped, so that the log ends with the cause.
+     */
     public void addLast(LogLine line) {
         endWindow();
-        enqueue(line.encode(json));
+        enqueueLast(line.encode(json));
         awaitWritten();
     }
 
     /** Like {@link #addLast}, when there is no memory left to build a line. */
     public void addOutOfMemory() {
-        enqueue(outOfMemoryLine);
+        enqueueLast(outOfMemoryLine);
         awaitWritten();
     }
 
@@ -108,10 +112,17 @@ public final class LogWriter {
         }
     }
 
+    private synchronized void enqueueLast(byte[] line) {
+        enqueue(line);
+        hasLastLine = true;
+    }
+
     private synchronized void enqueue(byte[] line) {
-        queue.add(line);
-        enqueued++;
-        notifyAll();
+        if (!hasLastLine) {
+            queue.add(line);
+            enqueued++;
+            notifyAll();
+        }
     }
 
     private void endWindow() {

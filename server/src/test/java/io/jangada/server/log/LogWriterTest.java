@@ -76,6 +76,7 @@ final class LogWriterTest {
         }
         unblocked.complete("");
         writer.addLast(LogLine.now(Level.ERROR, "io.jangada", "fatal: the end"));
+        writer.add(event("AnotherThread", 0));
         writer.close();
 
         List<String> lines = ended.join().lines().toList();
