@@ -96,7 +96,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void closedConnectionIsForgottenIfHeartbeatsContinue() {
+    void closedConnectionIsIgnoredIfHeartbeatsContinue() {
         VirtualCluster cluster = settled(1, 3);
         VirtualMember leader = cluster.leader();
         closeConnections(cluster, leader);

@@ -195,7 +195,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         super.channelInactive(context);
     }
 
-    /** Frames that were under way when their stream closed are normal, and need no answer. */
+    /** Frames that were in flight when their stream closed are normal, and need no reset. */
     @Override
     protected void onStreamError(
             ChannelHandlerContext context,
