@@ -210,10 +210,16 @@ final class DatabaseEngine {
             to.unsigned(reached.term());
             records.put(Table.METADATA, POSITION_KEY, to.bytes().toArray());
         }
-        store.commit(records);
+        store.commitBuffered(records);
         records.clear();
         storedAuth = auth;
         position = reached;
+    }
+
+    /** Returns the engine, after giving it the commits that the store has held back. */
+    StorageEngine engineWithAllCommits() {
+        store.writeCommits();
+        return engine;
     }
 
     /** Notes that the last commit is durable, as it is after an open and an activation. */
@@ -225,7 +231,7 @@ final class DatabaseEngine {
     void flush() {
         long covered = flushes.isEmpty() ? durableIndex : flushes.getLast().index();
         if (position.index() > covered) {
-            flushes.add(new Flush(position.index(), engine.flush()));
+            flushes.add(new Flush(position.index(), engineWithAllCommits().flush()));
         }
     }
 

@@ -203,7 +203,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         engine.commit(position, database.auth().state());
         if (unactivated != null) {
-            directory.activate(engine.engine());
+            directory.activate(engine.engineWithAllCommits());
             engine.markDurable();
             if (unactivated == Origin.CONVERSION) {
                 listener.finished(position.index(), engine.store().bytes());
@@ -333,7 +333,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public Image snapshotForFollower() {
         DatabaseEngine engine = current;
-        return engine == null ? snapshot() : new CheckpointImage(engine.engine().checkpoint());
+        return engine == null
+                ? snapshot()
+                : new CheckpointImage(engine.engineWithAllCommits().checkpoint());
     }
 
     @Override

@@ -123,6 +123,60 @@ final class DurableDatabaseTest {
         assertHasStateAt(20);
     }
 
+    /** A database whose write buffer is large enough to hold many commits. */
+    private DurableDatabase startWithLargeCache(ObservedDirectory in) {
+        DurableDatabase started = new DurableDatabase(in, 16 << 20);
+        Position _ = started.open();
+        log.apply(started, RAISE);
+        return started;
+    }
+
+    private static void putAndCommit(DurableDatabase target, int valueBytes) {
+        long index = target.position().index() + 1;
+        Put put = Put.of(Key.of("k" + index), Value.of("v".repeat(valueBytes)));
+        target.applyWithoutResult(index, Commands.encode(put, Long.MAX_VALUE));
+        target.commit(new Position(index, RandomLog.TERM));
+    }
+
+    @Test
+    void smallCommitsShareOneWriteToTheEngine() {
+        ObservedDirectory large = new ObservedDirectory();
+        DurableDatabase buffering = startWithLargeCache(large);
+        int before = large.memory.unflushedBatches();
+
+        for (int i = 0; i < 10; i++) {
+            putAndCommit(buffering, 100);
+        }
+        assertThat(large.memory.unflushedBatches()).isEqualTo(before);
+
+        putAndCommit(buffering, 1 << 20);
+        assertThat(large.memory.unflushedBatches()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void flushIncludesTheCommitsThatWereHeldBack() {
+        ObservedDirectory large = new ObservedDirectory();
+        DurableDatabase buffering = startWithLargeCache(large);
+        log.apply(buffering, 10);
+
+        buffering.flush();
+
+        assertThat(buffering.durableIndex()).isEqualTo(10);
+        large.memory.crash(0);
+        database = start(large);
+        assertHasStateAt(10);
+    }
+
+    @Test
+    void snapshotForFollowerIncludesTheCommitsThatWereHeldBack() {
+        DurableDatabase peer = startWithLargeCache(new ObservedDirectory());
+        log.apply(peer, 10);
+
+        restore(bytes(peer.snapshotForFollower()), 2);
+
+        assertThat(bytes(database.snapshot())).isEqualTo(log.stateAt(10));
+    }
+
     @Test
     void deletesDiscardedResultsInSteps() {
         log.apply(database, RAISE);

@@ -18,6 +18,11 @@ record EngineMemory(long cacheBytes) {
         return Math.min(cacheBytes / 4, BUFFER_BYTES_MAX);
     }
 
+    /** The changes below which a buffered commit waits for later ones. */
+    long bufferedCommitBytes() {
+        return writeBufferBytes() / 8;
+    }
+
     long headCacheBytes() {
         return cacheBytes - writeBufferBytes();
     }

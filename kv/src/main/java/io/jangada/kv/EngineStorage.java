@@ -274,7 +274,11 @@ final class EngineStorage implements VersionStorage {
                         .map(record -> Records.keyOfLeased(record.key()));
     }
 
-    void commit(StoreState state, WriteBatch ownerWrites) {
+    /**
+     * Puts the commit record into the buffer. Whenever the buffer is written, the engine thus gets
+     * a whole commit, perhaps followed by changes that {@link Store#open} can undo.
+     */
+    void commitBuffered(StoreState state, WriteBatch ownerWrites) {
         requireWritable();
         for (WriteBatch.Write write : ownerWrites.writes()) {
             if (write.table() != Table.METADATA || write.key().length == 0 || write.key()[0] == 0) {
@@ -289,12 +293,21 @@ final class EngineStorage implements VersionStorage {
                 setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
         changedLeases.clear();
         buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(new Commit(state, nextId)));
+        committed = state;
+        awaitsCommit = false;
+        if (buffer.bytes() >= memory.bufferedCommitBytes()) {
+            writeCommits();
+        }
+    }
+
+    void writeCommits() {
+        requireWritable();
         writing = true;
         buffer.write();
         writing = false;
-        committed = state;
-        awaitsCommit = false;
-        reclaimer.poll(committed);
+        if (!awaitsCommit) {
+            reclaimer.poll(committed);
+        }
     }
 
     private void setMetadata(byte[] key, byte @Nullable [] value) {

@@ -32,7 +32,7 @@ final class SpaceReclaimer {
 
     /**
      * Starts or ends a run, and never waits for one. The count of freed bytes is lowered only at
-     * its end, so a restart before that starts it again. The buffer must be empty.
+     * its end, so a restart before that starts it again. Call it between two commands.
      */
     void poll(StoreState committed) {
         if (running != null) {
@@ -49,6 +49,7 @@ final class SpaceReclaimer {
         if (collector.freedBytes() >= enough
                 && !collector.hasGarbage(committed.compactRevision())) {
             runningBytes = collector.freedBytes();
+            buffer.write();
             running = engine.reclaimSpace();
         }
     }

@@ -104,20 +104,45 @@ public final class Store {
      * @throws IllegalStateException if the store is on the heap, or a command has thrown
      */
     public void commit(WriteBatch ownerWrites) {
+        commitBuffered(ownerWrites);
+        writeCommits();
+    }
+
+    /**
+     * Like {@link #commit}, but a small commit stays in memory until later ones have joined it,
+     * because each write to the engine has a fixed cost. Call {@link #writeCommits} before the
+     * engine is flushed, copied or read directly.
+     */
+    public void commitBuffered(WriteBatch ownerWrites) {
+        engineStorage()
+                .commitBuffered(
+                        new StoreState(
+                                published,
+                                compacted,
+                                keyOrderUntil,
+                                quotaAlarm.isFull(),
+                                writer.totals(),
+                                leases.keeper(),
+                                leases.grants(),
+                                leases.count()),
+                        ownerWrites);
+    }
+
+    /**
+     * Gives the engine what {@link #commitBuffered} has held back. Only the writer may call this,
+     * between commands.
+     *
+     * @throws IllegalStateException if the store is on the heap, or a command has thrown
+     */
+    public void writeCommits() {
+        engineStorage().writeCommits();
+    }
+
+    private EngineStorage engineStorage() {
         if (!(storage instanceof EngineStorage onEngine)) {
             throw new IllegalStateException("a store on the heap has no engine to commit to");
         }
-        onEngine.commit(
-                new StoreState(
-                        published,
-                        compacted,
-                        keyOrderUntil,
-                        quotaAlarm.isFull(),
-                        writer.totals(),
-                        leases.keeper(),
-                        leases.grants(),
-                        leases.count()),
-                ownerWrites);
+        return onEngine;
     }
 
     /** Whether the store is on an engine, so that reading keys may wait for the disk. */

@@ -65,6 +65,11 @@ final class WriteBuffer {
         return bytes > bytesMax;
     }
 
+    /** The heap that the buffered writes take. */
+    long bytes() {
+        return bytes;
+    }
+
     /** Call this only where a crash leaves records from which {@link Store#open} recovers. */
     void writeIfFull() {
         if (isFull()) {
