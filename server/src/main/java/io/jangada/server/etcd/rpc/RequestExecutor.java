@@ -45,7 +45,11 @@ import java.util.function.UnaryOperator;
  * threads separately for the headers, the message and the trailers.
  */
 public final class RequestExecutor {
+    /** The node's own limit on pending reads counts each batch once. */
+    private static final int PENDING_READS_MAX = 1 << 16;
+
     private final Replica replica;
+    private final ReadIndexBatcher readBatcher;
     private final Limits limits;
     private final Guard guard;
     private final HeapPool heapPool = new HeapPool(MemoryBudget.current().heapBytes());
@@ -68,6 +72,7 @@ public final class RequestExecutor {
      */
     public RequestExecutor(Replica replica, Limits limits, Guard guard) {
         this.replica = replica;
+        this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
         this.guard = guard;
     }
@@ -418,14 +423,17 @@ public final class RequestExecutor {
             return;
         }
         CallContext call = CallContext.current();
-        replica.readDirect(outcome -> {
-            switch (outcome) {
-                case ReadOutcome.Ready _ -> ready.run();
-                case ReadOutcome.Refused(Reason reason) ->
-                        call.eventLoop()
-                                .execute(() -> out.onError(EtcdError.of(reason).exception()));
-            }
-        });
+        readBatcher.read(
+                call.eventLoop(),
+                outcome -> {
+                    switch (outcome) {
+                        case ReadOutcome.Ready _ -> ready.run();
+                        case ReadOutcome.Refused(Reason reason) ->
+                                call.eventLoop()
+                                        .execute(() ->
+                                                out.onError(EtcdError.of(reason).exception()));
+                    }
+                });
     }
 
     /**

@@ -1,0 +1,107 @@
+package io.jangada.server.etcd.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+final class ReadIndexBatcherTest {
+    private static final int PENDING_MAX = 3;
+    private static final ReadOutcome FIRST = new ReadOutcome.Ready(7);
+    private static final ReadOutcome SECOND = new ReadOutcome.Ready(8);
+
+    private final Queue<Runnable> eventLoop = new ArrayDeque<>();
+    private final List<Consumer<ReadOutcome>> requests = new ArrayList<>();
+    private final ReadIndexBatcher batcher = new ReadIndexBatcher(requests::add, PENDING_MAX);
+
+    private List<ReadOutcome> read() {
+        List<ReadOutcome> outcomes = new ArrayList<>();
+        batcher.read(eventLoop::add, outcomes::add);
+        return outcomes;
+    }
+
+    private void runEventLoop() {
+        while (!eventLoop.isEmpty()) {
+            eventLoop.remove().run();
+        }
+    }
+
+    @Test
+    void readsOfOnePassShareOneRequest() {
+        List<ReadOutcome> a = read();
+        List<ReadOutcome> b = read();
+        runEventLoop();
+        assertThat(requests).hasSize(1);
+
+        requests.getFirst().accept(FIRST);
+
+        assertThat(a).containsExactly(FIRST);
+        assertThat(b).containsExactly(FIRST);
+    }
+
+    @Test
+    void readNeverJoinsARequestThatWasMadeBeforeItArrived() {
+        List<ReadOutcome> early = read();
+        runEventLoop();
+        List<ReadOutcome> late = read();
+
+        requests.getFirst().accept(FIRST);
+        assertThat(early).containsExactly(FIRST);
+        assertThat(late).isEmpty();
+
+        runEventLoop();
+        requests.get(1).accept(SECOND);
+        assertThat(late).containsExactly(SECOND);
+    }
+
+    @Test
+    void busyEventLoopDoesNotDelayTheReadsOfAnother() throws InterruptedException {
+        List<ReadOutcome> onBusyLoop = read();
+        List<ReadOutcome> onOtherLoop = new ArrayList<>();
+
+        Thread.ofPlatform().start(() -> batcher.read(Runnable::run, onOtherLoop::add)).join();
+
+        assertThat(requests).hasSize(1);
+        requests.getFirst().accept(FIRST);
+        assertThat(onOtherLoop).containsExactly(FIRST);
+        assertThat(onBusyLoop).isEmpty();
+    }
+
+    @Test
+    void rejectsReadsBeyondTheLimitUntilEarlierOnesComplete() {
+        for (int i = 0; i < PENDING_MAX; i++) {
+            assertThat(read()).isEmpty();
+        }
+        runEventLoop();
+
+        assertThat(read()).containsExactly(new ReadOutcome.Refused(Reason.BUSY));
+
+        requests.getFirst().accept(new ReadOutcome.Refused(Reason.TIMED_OUT));
+        for (int i = 0; i < PENDING_MAX; i++) {
+            assertThat(read()).isEmpty();
+        }
+    }
+
+    @Test
+    void callbackThatThrowsDoesNotAffectTheRestOfItsBatch() {
+        batcher.read(
+                eventLoop::add,
+                _ -> {
+                    throw new IllegalStateException("a fault in one call");
+                });
+        List<ReadOutcome> other = read();
+        runEventLoop();
+
+        requests.getFirst().accept(FIRST);
+
+        assertThat(other).containsExactly(FIRST);
+    }
+}
