@@ -36,7 +36,10 @@ import java.util.stream.Stream;
  */
 public final class FileDisk implements Disk {
     static final String LOCK = "lock";
-    private static final int ZERO_BUFFER_BYTES = 1 << 20;
+
+    /** Linux caches a larger write in larger folios, and each fsync walks all blocks of a folio. */
+    private static final int ZERO_BUFFER_BYTES = 64 << 10;
+
     private static final Set<StandardOpenOption> OPEN_EXISTING =
             Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
     private static final Set<StandardOpenOption> CREATE_OR_REPLACE =
