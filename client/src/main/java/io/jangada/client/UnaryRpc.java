@@ -234,7 +234,8 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable) {
      * learn that they did.
      */
     boolean requiresLeader() {
-        return equals(LOCK) || equals(CAMPAIGN);
+        // A record's equals is linked at its first call, which a short command would notice.
+        return method.equals(LOCK.method) || method.equals(CAMPAIGN.method);
     }
 
     /** Returns the header that makes a member end the call when it has no leader. */
