@@ -57,7 +57,12 @@ public final class WakeSignal implements Runnable {
     }
 
     /** Waits until the signal is raised or {@code nanos} have passed, then clears it. */
+    @SuppressWarnings("ThreadPriorityCheck") // The yield only saves time.
     void await(long nanos) {
+        if (!raised) {
+            // If all cores are busy, a producer runs now and then has no thread to unpark.
+            Thread.yield();
+        }
         waiter = Thread.currentThread();
         if (!raised) {
             LockSupport.parkNanos(this, nanos);
