@@ -54,6 +54,7 @@ final class DatabaseEngine {
 
     private Position position = Position.NONE;
     private long deletedResultsUpTo;
+    private boolean flushPostponed;
 
     /** Any thread may read it. */
     private volatile long durableIndex;
@@ -227,8 +228,15 @@ final class DatabaseEngine {
         durableIndex = position.index();
     }
 
-    /** Starts a flush, unless an earlier one covers the last commit. */
+    /**
+     * Starts a flush, unless an earlier one covers the last commit. While a write would wait for
+     * disk space, and linearizable reads with it, {@link #pollFlushes} starts it later.
+     */
     void flush() {
+        flushPostponed = engine.isWaitingForSpace();
+        if (flushPostponed) {
+            return;
+        }
         long covered = flushes.isEmpty() ? durableIndex : flushes.getLast().index();
         if (position.index() > covered) {
             flushes.add(new Flush(position.index(), engineWithAllCommits().flush()));
@@ -237,6 +245,9 @@ final class DatabaseEngine {
 
     /** Takes note of completed flushes, and throws if one has failed. */
     void pollFlushes() {
+        if (flushPostponed) {
+            flush();
+        }
         while (!flushes.isEmpty() && flushes.getFirst().done().isDone()) {
             Flush flush = flushes.removeFirst();
             requireSuccess(flush.done());

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Keeps versions in a {@link StorageEngine}. Commands write to a buffer, which goes to the engine
- * with the next commit record, or without one if it is full. Opening undoes the latter.
+ * after a commit record, or earlier if it is full. Opening undoes what follows the last commit.
  */
 final class EngineStorage implements VersionStorage {
 

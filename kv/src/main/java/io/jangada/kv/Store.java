@@ -72,9 +72,10 @@ public final class Store {
     }
 
     /**
-     * Opens the store in an engine as it was at the last {@link #commit}, and undoes whatever was
-     * written after that. An empty engine gives an empty store. Only the undo and the number of
-     * leases add to the time that this takes. The caller still owns the engine, and closes it.
+     * Opens the store in an engine as it was at the last {@link #commit} that reached the engine,
+     * and undoes whatever was written after that. An empty engine gives an empty store. Only the
+     * undo and the number of leases add to the time that this takes. The caller still owns the
+     * engine, and closes it.
      *
      * @param cacheBytes the heap for cached keys and unwritten changes; not negative
      * @throws EngineException if the engine fails, is corrupt, or has the format of a later release

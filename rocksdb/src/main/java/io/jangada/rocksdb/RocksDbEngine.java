@@ -298,6 +298,11 @@ final class RocksDbEngine implements StorageEngine {
     }
 
     @Override
+    public boolean isWaitingForSpace() {
+        return diskFull;
+    }
+
+    @Override
     public long diskBytes() {
         return property("rocksdb.total-sst-files-size");
     }

@@ -59,6 +59,14 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
      */
     boolean isDiskFull();
 
+    /**
+     * Whether the engine has run out of disk space, so that {@link #write} would wait until there
+     * is more. Cheap, and never throws.
+     */
+    default boolean isWaitingForSpace() {
+        return false;
+    }
+
     /** The approximate size of the engine's files, in bytes. Never throws. */
     long diskBytes();
 
