@@ -60,7 +60,8 @@ final class ReadIndexBatcher {
             for (Consumer<ReadOutcome> read : reads) {
                 try {
                     read.accept(outcome);
-                } catch (RuntimeException fault) { // The other reads belong to other calls.
+                } catch (RuntimeException | OutOfMemoryError fault) {
+                    // The other reads belong to other calls.
                     var _ = CallContext.logFailure(fault);
                 }
             }

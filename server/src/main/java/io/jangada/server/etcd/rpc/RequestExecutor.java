@@ -423,8 +423,7 @@ public final class RequestExecutor {
             return;
         }
         CallContext call = CallContext.current();
-        readBatcher.read(
-                call.eventLoop(),
+        Consumer<ReadOutcome> resume =
                 outcome -> {
                     switch (outcome) {
                         case ReadOutcome.Ready _ -> ready.run();
@@ -433,7 +432,8 @@ public final class RequestExecutor {
                                         .execute(() ->
                                                 out.onError(EtcdError.of(reason).exception()));
                     }
-                });
+                };
+        readBatcher.read(call.eventLoop(), replica.measureRead(resume));
     }
 
     /**

@@ -171,25 +171,27 @@ public final class Replica {
      * contains every write acknowledged before this call.
      */
     public void read(Consumer<ReadOutcome> callback) {
-        track(System.nanoTime(), node.read(settings.reads()), callback);
+        Consumer<ReadOutcome> measured = measureRead(callback);
+        CompletableFuture<?> _ = node.read(settings.reads()).thenAccept(measured);
     }
 
     /**
-     * Like {@link #read}, with one thread hand-off less. {@code callback} usually runs on the Raft
-     * thread, so it must only pass the read on to another thread.
+     * Like {@link #read}, with one thread hand-off less and without {@linkplain #measureRead
+     * metrics}. {@code callback} usually runs on the Raft thread, so it must only pass the read on
+     * to another thread.
      */
     public void readDirect(Consumer<ReadOutcome> callback) {
-        track(System.nanoTime(), node.readDirect(settings.reads()), callback);
+        CompletableFuture<?> _ = node.readDirect(settings.reads()).thenAccept(callback);
     }
 
-    private void track(
-            long startNanos, CompletableFuture<ReadOutcome> read, Consumer<ReadOutcome> callback) {
-        CompletableFuture<?> _ =
-                read.thenAccept(outcome -> {
-                    boolean ready = outcome instanceof ReadOutcome.Ready;
-                    counters.recordReadIndex(ready, System.nanoTime() - startNanos);
-                    callback.accept(outcome);
-                });
+    /** Wraps the callback of a read that starts now, to count it if it fails or is slow. */
+    public Consumer<ReadOutcome> measureRead(Consumer<ReadOutcome> callback) {
+        long startNanos = System.nanoTime();
+        return outcome -> {
+            boolean ready = outcome instanceof ReadOutcome.Ready;
+            counters.recordReadIndex(ready, System.nanoTime() - startNanos);
+            callback.accept(outcome);
+        };
     }
 
     /** Whether the store has everything that was acknowledged before this member started. */
