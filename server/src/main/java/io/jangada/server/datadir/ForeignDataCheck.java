@@ -60,8 +60,11 @@ public final class ForeignDataCheck {
                     etcd + ". " + MigrationAdvice.of(flags, target, findEtcdDatabase(dataDir)));
         }
         refuseJournal(dataDir, "Give the server a --data-dir of its own");
+        if (flags.isSet("data-dir")) {
+            return; // The name then need not be a valid file name.
+        }
         Path etcdDefault = Path.of(flags.text("name", "default") + ".etcd");
-        if (!flags.isSet("data-dir") && Files.isDirectory(etcdDefault)) {
+        if (Files.isDirectory(etcdDefault)) {
             warnings.add(
                     "%s looks like etcd's default data directory; this member starts empty in %s"
                             .formatted(etcdDefault, dataDir));
