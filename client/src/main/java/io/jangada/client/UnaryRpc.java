@@ -234,7 +234,7 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable) {
      * learn that they did.
      */
     boolean requiresLeader() {
-        // A record's equals is linked at its first call, which a short command would notice.
+        // Avoids the record's equals, whose first call slows the start of every CLI command.
         return method.equals(LOCK.method) || method.equals(CAMPAIGN.method);
     }
 

@@ -60,7 +60,7 @@ public final class WakeSignal implements Runnable {
     @SuppressWarnings("ThreadPriorityCheck") // The yield only saves time.
     void await(long nanos) {
         if (!raised) {
-            // If all cores are busy, a producer runs now and then has no thread to unpark.
+            // With all cores busy, a producer often queues work meanwhile, which saves a park.
             Thread.yield();
         }
         waiter = Thread.currentThread();
