@@ -1,5 +1,7 @@
 package io.jangada.server.metrics;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -13,6 +15,13 @@ public final class DurationHistogram {
     private final long[] boundsNanos;
     private final AtomicLongArray counts;
     private final LongAdder sumNanos = new LongAdder();
+
+    /**
+     * A copy of the histogram.
+     *
+     * @param counts the count of each bucket alone. The overflow bucket comes last
+     */
+    public record Totals(List<Double> boundsSeconds, List<Long> counts, long sumNanos) {}
 
     private DurationHistogram(double... boundsSeconds) {
         this.boundsSeconds = boundsSeconds;
@@ -46,6 +55,13 @@ public final class DurationHistogram {
         }
         counts.incrementAndGet(bucket);
         sumNanos.add(durationNanos);
+    }
+
+    public Totals totals() {
+        return new Totals(
+                Arrays.stream(boundsSeconds).boxed().toList(),
+                IntStream.range(0, counts.length()).mapToObj(counts::get).toList(),
+                sumNanos.sum());
     }
 
     /** The number of buckets, without the overflow bucket. */

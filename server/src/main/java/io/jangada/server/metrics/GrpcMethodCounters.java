@@ -5,11 +5,20 @@ import io.grpc.Status;
 
 import java.util.EnumMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The call and message counters of one gRPC method. */
 final class GrpcMethodCounters {
+    private static final Set<String> KEY_VALUE_METHODS =
+            Set.of(
+                    "etcdserverpb.KV/Range",
+                    "etcdserverpb.KV/Put",
+                    "etcdserverpb.KV/DeleteRange",
+                    "etcdserverpb.KV/Txn");
+
     final String labels;
+    final boolean isKeyValue;
     final LongAdder started = new LongAdder();
     final LongAdder received = new LongAdder();
     final LongAdder sent = new LongAdder();
@@ -22,6 +31,7 @@ final class GrpcMethodCounters {
     private final EnumMap<Status.Code, LongAdder> handled = new EnumMap<>(Status.Code.class);
 
     GrpcMethodCounters(MethodDescriptor<?, ?> method) {
+        this.isKeyValue = KEY_VALUE_METHODS.contains(method.getFullMethodName());
         this.labels =
                 PrometheusWriter.labels(
                         "grpc_method",

@@ -32,6 +32,7 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
     private final ClientVersionCounters versions = new ClientVersionCounters();
     private final LongAdder bytesReceived = new LongAdder();
     private final LongAdder bytesSent = new LongAdder();
+    private final OnDemandLatency keyValueLatency = new OnDemandLatency(System::nanoTime);
 
     /**
      * Creates the counters of every method in advance.
@@ -58,6 +59,16 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
         return new CountingListener<>(next.startCall(counted, metadata), counted);
     }
 
+    /** Returns how many calls of {@code method} have started. */
+    public long startedCalls(MethodDescriptor<?, ?> method) {
+        return Objects.requireNonNull(methods.get(method.getFullMethodName())).started.sum();
+    }
+
+    /** Returns the latency of ranges, puts, deletes and transactions together, for the console. */
+    public OnDemandLatency keyValueLatency() {
+        return keyValueLatency;
+    }
+
     private static int bytes(Object message) {
         return switch (message) {
             case MessageLite one -> one.getSerializedSize();
@@ -69,12 +80,15 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
 
     private final class CountingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final GrpcMethodCounters counts;
-        private final long startNanos = measuresLatency ? System.nanoTime() : 0;
+        private final boolean measuredOnDemand;
+        private final long startNanos;
         private boolean finished;
 
         private CountingCall(ServerCall<Q, A> call, GrpcMethodCounters counts) {
             super(call);
             this.counts = counts;
+            this.measuredOnDemand = counts.isKeyValue && keyValueLatency.isMeasuring();
+            this.startNanos = measuresLatency || measuredOnDemand ? System.nanoTime() : 0;
         }
 
         private void received(Q message) {
@@ -109,6 +123,9 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
             counts.recordHandled(code);
             if (measuresLatency) {
                 counts.latency.record(System.nanoTime() - startNanos);
+            }
+            if (measuredOnDemand) {
+                keyValueLatency.record(System.nanoTime() - startNanos);
             }
         }
     }
