@@ -1,0 +1,86 @@
+// Derives roles and health from what the members have reported.
+
+/** @typedef {import('../api/types.js').ClusterState} ClusterState */
+/** @typedef {import('../api/types.js').Member} Member */
+/** @typedef {{tone: import('../ui/components.js').Tone, text: string}} Health */
+
+/** A follower with more entries to receive or to apply than this counts as lagging. */
+const LAG_ENTRIES_MAX = 5000n;
+
+/** @param {{id: string, name: string}} member */
+export function memberName(member) {
+  return member.name || member.id;
+}
+
+/**
+ * Returns the member whose view this is. The state always lists it.
+ * @param {ClusterState} state
+ */
+export function selfOf(state) {
+  return /** @type {Member & {report: import('../api/types.js').Report}} */ (state.members.find((member) => member.id === state.self));
+}
+
+/**
+ * Returns the member that says it leads, unless another has seen a later term.
+ * @param {ClusterState} state
+ */
+export function leaderOf(state) {
+  const terms = state.members.map((member) => BigInt(member.report?.term ?? 0));
+  const leader = state.members.find(({ report }) => report?.role === 'LEADER' && terms.every((term) => term <= BigInt(report.term)));
+  // A leader of release 0.4.0 sends no report.
+  return leader ?? state.members.find((member) => !member.report && member.id === selfOf(state).report.leader);
+}
+
+/**
+ * Returns the leader's view of a member.
+ * @param {ClusterState} state
+ * @param {Member} member
+ */
+export function progressOf(state, member) {
+  return leaderOf(state)?.report?.followers.find((follower) => follower.id === member.id);
+}
+
+/**
+ * @param {ClusterState} state
+ * @param {Member} member
+ */
+export function roleOf(state, member) {
+  if (member.learner) return 'Learner';
+  if (!member.voter) return 'Joining';
+  if (member === leaderOf(state)) return 'Leader';
+  /** @type {Record<string, string>} */
+  const names = { LEADER: 'Former leader', FOLLOWER: 'Follower', CANDIDATE: 'Candidate', PRE_CANDIDATE: 'Pre-candidate' };
+  return names[member.report?.role ?? ''] ?? 'Voter';
+}
+
+/**
+ * @param {ClusterState} state
+ * @param {Member} member
+ * @returns {Health}
+ */
+export function healthOf(state, member) {
+  const { report } = member;
+  const progress = progressOf(state, member);
+  if (!report && !member.name) return { tone: 'warning', text: 'Not started' };
+  if (!report) return progress?.responsive || member.release === '0.4.0' ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
+  if (report.alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
+  if (!report.leader) return { tone: 'warning', text: 'No leader' };
+  if (progress && !progress.responsive) return { tone: 'danger', text: 'Cut off' };
+  if (!report.caughtUp) return { tone: 'warning', text: 'Catching up' };
+  const unapplied = BigInt(report.commitIndex) - BigInt(report.appliedIndex);
+  if (BigInt(progress?.lag ?? 0) + unapplied > LAG_ENTRIES_MAX) return { tone: 'warning', text: 'Lagging' };
+  return { tone: 'good', text: 'Healthy' };
+}
+
+/**
+ * @param {ClusterState} state
+ * @returns {Health & {detail: string}}
+ */
+export function clusterHealth(state) {
+  const voters = state.members.filter((member) => member.voter);
+  const answering = voters.filter((member) => member.report || progressOf(state, member)?.responsive).length;
+  const detail = `${answering} of ${voters.length} voters answer`;
+  if (!leaderOf(state)) return { tone: 'danger', text: answering * 2 > voters.length ? 'No leader' : 'No quorum', detail };
+  const healthy = state.members.every((member) => healthOf(state, member).tone === 'good');
+  return healthy ? { tone: 'good', text: 'Healthy', detail } : { tone: 'warning', text: 'Degraded', detail };
+}

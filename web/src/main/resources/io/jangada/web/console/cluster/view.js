@@ -1,0 +1,88 @@
+// The cluster view: a summary, the members, charts, the timeline and maintenance.
+import { html, nothing } from '../../shared/html.js';
+import { connection } from '../poller.js';
+import { SYMBOLS, userText } from '../ui/components.js';
+import { formatBytes, formatInteger } from '../ui/format.js';
+import { actionButton, compact, disarm, whyNoActions } from './actions.js';
+import { downloadBackup } from './backup.js';
+import { charts } from './charts.js';
+import { clusterHealth, leaderOf, memberName, selfOf } from './health.js';
+import { membersTable } from './members.js';
+import { ring } from './ring.js';
+import { timeline } from './timeline.js';
+
+/** @typedef {import('../api/types.js').ClusterState} ClusterState */
+
+/**
+ * @param {ClusterState} state
+ * @returns {string[]} such as "NOSPACE on a, b"
+ */
+function activeAlarms({ members }) {
+  const names = new Set(members.flatMap((member) => member.report?.alarms ?? []));
+  return [...names].map((alarm) => `${alarm} on ${members.filter((member) => member.report?.alarms.includes(alarm)).map(memberName).join(', ')}`);
+}
+
+/** @param {ClusterState} state */
+function notices(state) {
+  const self = selfOf(state);
+  const leaderless = html`<p class="notice warning" role="alert"><strong>${userText(memberName(self), 40)} knows no leader.</strong>
+    It cannot serve writes or linearizable reads. The console shows what it has stored, which may be out of date.</p>`;
+  return html`${self.report.leader ? nothing : leaderless}
+    ${activeAlarms(state).map((alarm) => html`<p class="notice danger" role="alert"><strong>Alarm ${userText(alarm)}.</strong>
+      Writes that need space are rejected. Delete keys and compact, or free disk space.</p>`)}`;
+}
+
+/** @param {ClusterState} state */
+function summary(state) {
+  /** @type {ReturnType<typeof clusterHealth>} */
+  const health = connection.error ? { tone: 'warning', text: 'Unknown', detail: 'this view is out of date' } : clusterHealth(state);
+  const leader = leaderOf(state);
+  const { report } = selfOf(state);
+  const { store } = state;
+  const tiles = [
+    ['Status', html`<span class="tone ${health.tone}"><span aria-hidden="true">${SYMBOLS[health.tone]} </span>${health.text}</span>`, health.detail],
+    ['Leader', leader ? userText(memberName(leader), 24) : 'None', `term ${formatInteger((leader?.report ?? report).term)}`],
+    ['Commit index', formatInteger(report.commitIndex), `${formatInteger(report.appliedIndex)} applied`],
+    ['Keys', formatInteger(store.keys), `at revision ${formatInteger(store.revision)}`],
+  ];
+  return html`<dl class="summary">
+    ${tiles.map(([label, value, detail]) => html`<div class="card"><dt>${label}</dt><dd class="value">${value}</dd><dd class="muted">${detail}</dd></div>`)}
+  </dl>`;
+}
+
+/** @param {ClusterState} state */
+function maintenance(state) {
+  const { store } = state;
+  const alarms = activeAlarms(state);
+  const history = store.compactRevision === '0' ? 'Never compacted' : `Compacted to revision ${formatInteger(store.compactRevision)}`;
+  const rows = [
+    ['Alarms', userText(alarms.join('; ') || 'None active'), alarms.length > 0 ? actionButton(state, 'Disarm', disarm) : nothing],
+    ['History', history, actionButton(state, 'Compact', () => compact(state))],
+    ['Backup', `The store holds ${formatBytes(Number(store.bytes))}`, actionButton(state, 'Download backup', () => downloadBackup(state))],
+  ];
+  return html`<ul class="tasks">${rows.map(([title, text, button]) => html`<li><div class="grow"><h3>${title}</h3><p class="muted">${text}</p></div>${button}</li>`)}</ul>
+    ${whyNoActions(state) ? html`<p class="footnote">${whyNoActions(state)}</p>` : nothing}`;
+}
+
+/**
+ * @param {string} title
+ * @param {unknown} content
+ * @param {unknown} [remark]
+ */
+function panel(title, content, remark = nothing) {
+  return html`<section class="card" aria-label=${title}><div class="card-header"><h2>${title}</h2><span class="remark">${remark}</span></div>${content}</section>`;
+}
+
+/** @param {ClusterState} state */
+export function clusterView(state) {
+  return html`<h1 class="visually-hidden">Cluster</h1>
+    ${notices(state)}
+    ${summary(state)}
+    ${panel('Members', html`<div class="membership">${ring(state)}<div>${membersTable(state)}</div></div>`,
+      html`Cluster <span class="mono">${state.clusterId}</span> · cluster version ${state.clusterVersion}`)}
+    ${charts(state)}
+    <div class="panels">
+      ${panel('Timeline', timeline(state), html`As ${userText(memberName(selfOf(state)), 40)} has seen it since its start`)}
+      ${panel('Maintenance', maintenance(state))}
+    </div>`;
+}

@@ -1,0 +1,174 @@
+// The earlier versions of a key, back to the compaction point.
+import { html, nothing, repeat } from '../../shared/html.js';
+import { Code, hasCode } from '../api/client.js';
+import { getKey, watch } from '../api/kv.js';
+import { errorNotice, userText } from '../ui/components.js';
+import { formatInteger } from '../ui/format.js';
+import { redraw } from '../ui/redraw.js';
+import { preview, valueView } from './value.js';
+
+/** @typedef {import('../api/types.js').KeyValue} KeyValue */
+
+const STEP_VERSIONS = 10;
+
+/** The page drops versions when it holds more, or more base64 than this. */
+const VERSIONS_MAX = 200;
+const CHARACTERS_MAX = 32 << 20;
+
+/** A watch does not say when it has replayed everything, so a search for a deleted key ends after this time. */
+const SEARCH_MILLIS = 15_000;
+
+/** The history of one key. It walks back one Range call at a time, which cannot pass a deletion; a watch can. */
+export class KeyHistory {
+  /** @type {KeyValue[]} the newest first; a deletion has no version */
+  #versions = [];
+  /** @type {WeakSet<KeyValue>} */
+  #expanded = new WeakSet();
+  /** @type {'versions' | 'deletions' | 'none'} what may lie before the oldest version */
+  #earlier;
+  /** @type {AbortController | undefined} */
+  #request;
+  /** @type {unknown} */
+  #error;
+  #truncated = false;
+  #key;
+
+  /**
+   * @param {string} key base64
+   * @param {KeyValue | null} current
+   */
+  constructor(key, current) {
+    this.#key = key;
+    this.#earlier = current ? 'versions' : 'deletions';
+    if (current) {
+      this.#versions = [current];
+      this.#run((signal) => this.#walkBack(signal));
+    }
+  }
+
+  /**
+   * Adds a version that directly follows the newest one.
+   * @param {KeyValue | null} next
+   * @returns {boolean} false if it does not
+   */
+  tryAppend(next) {
+    const newest = this.#versions[0];
+    const follows = next && newest && next.create_revision === newest.create_revision && BigInt(next.version ?? 0) === BigInt(newest.version ?? 0) + 1n;
+    if (!follows || this.#isFull()) return false;
+    this.#versions.unshift(next);
+    return true;
+  }
+
+  stop() {
+    this.#request?.abort();
+  }
+
+  /** @param {number} index */
+  #drop(index) {
+    this.#versions.splice(index, 1);
+    this.#truncated = true;
+  }
+
+  #isFull() {
+    return this.#versions.length > VERSIONS_MAX || this.#versions.reduce((sum, pair) => sum + (pair.value?.length ?? 0), 0) > CHARACTERS_MAX;
+  }
+
+  /** @param {(signal: AbortSignal) => Promise<void>} load */
+  async #run(load) {
+    if (this.#request) return;
+    const { signal } = (this.#request = new AbortController());
+    this.#error = undefined;
+    redraw();
+    try {
+      await load(signal);
+    } catch (error) {
+      if (hasCode(error, Code.OUT_OF_RANGE) && this.#earlier === 'versions') this.#earlier = 'none';
+      else if (!signal.aborted) this.#error = error;
+    }
+    this.#request = undefined;
+    redraw();
+  }
+
+  /** @param {AbortSignal} signal */
+  async #walkBack(signal) {
+    for (let i = 0; i < STEP_VERSIONS; i++) {
+      const oldest = /** @type {KeyValue} */ (this.#versions.at(-1));
+      const before = oldest.version === '1' ? null : await getKey(this.#key, { revision: String(BigInt(oldest.mod_revision) - 1n) }, signal);
+      if (!before) {
+        this.#earlier = 'deletions';
+        return;
+      }
+      this.#versions.push(before);
+      while (this.#isFull() && this.#versions.length > 1) this.#drop(0);
+    }
+  }
+
+  /**
+   * Replays the key's changes since the compaction, up to the oldest version that is already shown.
+   * @param {string} compactRevision
+   * @param {AbortSignal} signal
+   */
+  async #searchDeletions(compactRevision, signal) {
+    const created = this.#versions.slice(-1).find((pair) => pair.version === '1');
+    const end = created && BigInt(created.mod_revision);
+    const kept = created ? this.#versions.length : 0;
+    if (!created) this.#versions = [];
+    const timer = created ? 0 : setTimeout(() => this.stop(), SEARCH_MILLIS);
+    try {
+      for await (const { events } of watch({ key: this.#key }, compactRevision === '0' ? '1' : compactRevision, signal)) {
+        for (const { kv } of events) {
+          if (end && BigInt(kv.mod_revision) >= end) {
+            this.#earlier = 'none';
+            return;
+          }
+          this.#versions.splice(kept, 0, kv);
+          while (this.#isFull() && this.#versions.length > kept + 1) this.#drop(-1);
+        }
+        redraw();
+      }
+    } finally {
+      clearTimeout(timer);
+      // What an interrupted search has found does not join the versions that were shown before.
+      if (created && this.#earlier !== 'none') this.#versions.length = kept;
+    }
+  }
+
+  /** @param {KeyValue} pair */
+  #entry(pair) {
+    const revision = html`<span class="number">Revision ${formatInteger(pair.mod_revision)}</span>`;
+    if (!pair.version) return html`<li class="deletion">${revision}<span class="badge danger">Deleted</span></li>`;
+    /** @param {Event} event */
+    const toggle = (event) => {
+      if (/** @type {HTMLDetailsElement} */ (event.target).open) this.#expanded.add(pair);
+      else this.#expanded.delete(pair);
+      redraw();
+    };
+    return html`<li><details @toggle=${toggle}>
+      <summary>${revision}<span class="badge">v${pair.version}</span><span class="mono muted one-line">${userText(preview(pair))}</span></summary>
+      ${this.#expanded.has(pair) ? valueView(pair, `Value at revision ${pair.mod_revision}`) : nothing}
+    </details></li>`;
+  }
+
+  /** @param {string} compactRevision */
+  #footer(compactRevision) {
+    if (this.#request) return html`<span class="remark">Reading the history…</span><button class="small" @click=${() => this.stop()}>Stop</button>`;
+    if (this.#earlier === 'versions') return html`<button class="small" @click=${() => this.#run((signal) => this.#walkBack(signal))}>Show older versions</button>`;
+    const createdAt = this.#versions.at(-1)?.create_revision;
+    const compactedSinceCreation = createdAt !== undefined && BigInt(createdAt) <= BigInt(compactRevision);
+    if (this.#earlier === 'deletions' && !compactedSinceCreation) {
+      return html`<button class="small" @click=${() => this.#run((signal) => this.#searchDeletions(compactRevision, signal))}>Search for deleted versions</button>`;
+    }
+    if (this.#truncated) return html`<span class="remark">The history is longer than the console can hold, so some versions are left out.</span>`;
+    return html`<span class="remark">${compactRevision === '0' ? 'This is the whole history.' : `The history before revision ${formatInteger(compactRevision)} is compacted.`}</span>`;
+  }
+
+  /** @param {string} compactRevision */
+  draw(compactRevision) {
+    return html`<section class="stack tight" aria-label="History">
+      <h3>History</h3>
+      <ol class="history">${repeat(this.#versions, (pair) => pair.mod_revision, (pair) => this.#entry(pair))}</ol>
+      ${errorNotice('Cannot read the history', this.#error)}
+      <div class="toolbar">${this.#footer(compactRevision)}</div>
+    </section>`;
+  }
+}

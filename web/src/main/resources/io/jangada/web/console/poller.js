@@ -1,0 +1,48 @@
+// Polls the member's view of the cluster while the tab is visible.
+import { call } from './api/client.js';
+import { readToken, storeToken } from './api/token.js';
+import { addSample } from './cluster/samples.js';
+import { redraw } from './ui/redraw.js';
+
+const INTERVAL_MILLIS = 1000;
+const TIMEOUT_MILLIS = 4000;
+
+export const connection = {
+  /** @type {import('./api/types.js').ClusterState | undefined} the last state, which stays when the connection is lost */
+  state: undefined,
+  receivedAtMillis: 0,
+  /** @type {unknown} why the last poll failed */
+  error: undefined,
+  loginExpired: false,
+};
+
+let timer = 0;
+let inFlight = new AbortController();
+
+/** Polls at once, and then once a second. */
+export async function pollNow() {
+  clearTimeout(timer);
+  inFlight.abort();
+  if (document.hidden) return;
+  const { signal } = (inFlight = new AbortController());
+  const [result] = await Promise.allSettled([call('state', {}, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)]))]);
+  if (signal.aborted) return;
+  timer = setTimeout(pollNow, INTERVAL_MILLIS);
+  connection.error = result.status === 'rejected' ? result.reason : undefined;
+  if (result.status === 'fulfilled') accept(result.value);
+  redraw();
+}
+
+/** @param {import('./api/types.js').ClusterState} state */
+function accept(state) {
+  state.members.sort((a, b) => Number(!a.name) - Number(!b.name) || a.name.localeCompare(b.name, 'en', { numeric: true }));
+  connection.state = state;
+  connection.receivedAtMillis = Date.now();
+  addSample(state);
+  // A member that is still replaying its log may yet learn the token.
+  const caughtUp = state.members.some((member) => member.id === state.self && member.report?.caughtUp);
+  if (state.access.expired && caughtUp && readToken()) {
+    storeToken(null);
+    connection.loginExpired = true;
+  }
+}
