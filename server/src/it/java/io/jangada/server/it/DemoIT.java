@@ -150,7 +150,7 @@ final class DemoIT {
         Path log = folder.resolve("demo" + demos.size() + ".log");
         TestProcess program = TestProcess.start(log, command());
         program.awaitLine("press Ctrl-C to stop");
-        assertThat(program.log()).contains("ready\n");
+        assertThat(program.log()).contains("ready\n").containsPattern("http://\\S+/console\n");
         List<ListedMember> members = new ArrayList<>();
         Matcher member = MEMBER.matcher(program.log());
         while (member.find()) {

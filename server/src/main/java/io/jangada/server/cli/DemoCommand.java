@@ -1,6 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.server.config.StartupException;
+import io.jangada.server.console.ConsoleRoutes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -189,6 +190,8 @@ public final class DemoCommand implements Callable<Integer> {
                         .collect(Collectors.joining(","));
         String launcher = System.getProperty(ROOT_PROPERTY) == null ? "jangada" : "./jangada";
         String command = "  " + launcher + " --endpoints " + all;
+        System.out.println(
+                "open the console: " + plans.getFirst().clientUrl() + ConsoleRoutes.PATH);
         System.out.println("try these commands:");
         System.out.println(command + " put greeting hello");
         System.out.println(command + " get greeting");

@@ -12,12 +12,14 @@ import java.util.TreeSet;
  *
  * @param urls separate listen URLs for HTTP; empty if it shares the URLs of gRPC
  * @param gatewayEnabled whether the JSON gateway is served
+ * @param consoleEnabled whether the web console is served
  * @param allowedOrigins the origins of {@code --cors}; {@code *} allows all
  * @param allowedHosts the host names of {@code --host-whitelist}; {@code *} allows all
  */
 public record HttpConfig(
         List<MemberUrl> urls,
         boolean gatewayEnabled,
+        boolean consoleEnabled,
         Set<String> allowedOrigins,
         Set<String> allowedHosts) {
     static HttpConfig of(Flags flags) throws StartupException {
@@ -32,6 +34,7 @@ public record HttpConfig(
         return new HttpConfig(
                 ServerConfig.urls(flags, "listen-client-http-urls"),
                 flags.isEnabled("enable-grpc-gateway", true),
+                flags.isEnabled("enable-console", true),
                 origins,
                 names(flags, "host-whitelist"));
     }

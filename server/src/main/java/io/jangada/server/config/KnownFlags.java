@@ -284,13 +284,20 @@ public final class KnownFlags {
                                     "listen-client-http-urls",
                                     "URLS",
                                     "",
-                                    "Serve the JSON gateway, health and metrics at these URLs, and"
-                                            + " only gRPC at --listen-client-urls."),
+                                    "Serve the JSON gateway, the console, health and metrics at"
+                                        + " these URLs, and only gRPC at --listen-client-urls."),
                             new Flag(
                                     "enable-grpc-gateway",
                                     SWITCH,
                                     "true",
                                     "Serve the API as JSON over HTTP under /v3/."),
+                            new Flag(
+                                    "enable-console",
+                                    SWITCH,
+                                    "true",
+                                    "Serve the web console at /console. Without"
+                                            + " --enable-grpc-gateway it shows only the cluster"
+                                            + " view."),
                             new Flag(
                                     "cors",
                                     "ORIGINS",

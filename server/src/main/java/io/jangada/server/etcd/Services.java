@@ -48,6 +48,7 @@ import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Assembles a member's gRPC services and their interceptors. */
@@ -71,16 +72,19 @@ public final class Services {
 
     private final List<ServerServiceDefinition> definitions;
     private final GrpcMetricsInterceptor callCounter;
-    private final ResponseMemory responseMemory;
-    private final HeapPool heapPool;
+    private final List<ServerInterceptor> interceptors;
+    private final RequestExecutor executor;
+    private final Guard guard;
 
     private Services(
             List<ServerServiceDefinition> definitions,
             GrpcMetricsInterceptor callCounter,
-            ResponseMemory responseMemory,
-            HeapPool heapPool) {
-        this.responseMemory = responseMemory;
-        this.heapPool = heapPool;
+            List<ServerInterceptor> interceptors,
+            RequestExecutor executor,
+            Guard guard) {
+        this.interceptors = interceptors;
+        this.executor = executor;
+        this.guard = guard;
         this.definitions = definitions;
         this.callCounter = callCounter;
     }
@@ -137,8 +141,9 @@ public final class Services {
                         .map(service -> ServerInterceptors.intercept(service, gates))
                         .toList(),
                 counter,
-                calls.responseMemory(),
-                calls.heapPool());
+                gates,
+                calls,
+                guard);
     }
 
     /** Returns the interceptors. A call passes through them from the last to the first. */
@@ -169,11 +174,30 @@ public final class Services {
     }
 
     public ResponseMemory responseMemory() {
-        return responseMemory;
+        return executor.responseMemory();
     }
 
     public HeapPool heapPool() {
-        return heapPool;
+        return executor.heapPool();
+    }
+
+    public RequestExecutor executor() {
+        return executor;
+    }
+
+    public Guard guard() {
+        return guard;
+    }
+
+    /**
+     * Returns {@code method} behind the interceptors of the services. They treat it as the method
+     * of the same name, which must exist.
+     */
+    public ServerMethodDefinition<?, ?> intercept(ServerMethodDefinition<?, ?> method) {
+        String service = Objects.requireNonNull(method.getMethodDescriptor().getServiceName());
+        ServerServiceDefinition alone =
+                ServerServiceDefinition.builder(service).addMethod(method).build();
+        return ServerInterceptors.intercept(alone, interceptors).getMethods().iterator().next();
     }
 
     /** Returns the services for the JSON gateway, which parses requests itself. */

@@ -6,6 +6,9 @@ import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.console.ClusterStateReader;
+import io.jangada.server.console.ConsoleApi;
+import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
@@ -20,6 +23,8 @@ import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.ssl.SslContext;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,13 +58,19 @@ public final class ClientFrontend implements AutoCloseable {
             ServerConfig config,
             Services services,
             AdmissionController admission,
-            Map<String, RouteHandler> healthEndpoints)
+            Map<String, RouteHandler> healthEndpoints,
+            ClusterStateReader.Sources consoleSources)
             throws StartupException {
         RequestMemoryLimit requestMemory =
                 RequestMemoryLimit.of(MemoryBudget.current().heapBytes(), services.heapPool());
         JsonGateway gateway =
                 new JsonGateway(services.forJson(), config.receiveBytesMax(), requestMemory);
-        Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints);
+        RouteHandler console =
+                config.http().consoleEnabled()
+                        ? ConsoleApi.routes(
+                                consoleSources, services, gateway, config.http().gatewayEnabled())
+                        : null;
+        Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints, console);
         List<MemberUrl> httpUrls = config.http().urls();
         GrpcHandler grpc =
                 new GrpcHandler(
@@ -82,9 +93,14 @@ public final class ClientFrontend implements AutoCloseable {
         return frontend;
     }
 
-    /** Returns the health endpoints and the JSON gateway, behind the CORS policy. */
+    /**
+     * Returns the health endpoints and the JSON gateway behind the CORS policy, and the console.
+     */
     private static Router plainHttpRoutes(
-            HttpConfig settings, JsonGateway gateway, Map<String, RouteHandler> healthEndpoints) {
+            HttpConfig settings,
+            JsonGateway gateway,
+            Map<String, RouteHandler> healthEndpoints,
+            @Nullable RouteHandler console) {
         Map<String, RouteHandler> routes = new HashMap<>(healthEndpoints);
         if (settings.gatewayEnabled()) {
             RouteHandler json = gateway.withWebSockets();
@@ -95,6 +111,10 @@ public final class ClientFrontend implements AutoCloseable {
         routes.put("/", (exchange, _) -> exchange.respond(HttpResponseStatus.NOT_FOUND));
         CorsPolicy cors = new CorsPolicy(settings.allowedOrigins(), settings.allowedHosts());
         routes.replaceAll((_, route) -> cors.decorate(route));
+        if (console != null) {
+            routes.put(ConsoleRoutes.PATH, cors.restrictHosts(console));
+            routes.put(ConsoleRoutes.PATH + "/*", cors.restrictHosts(console));
+        }
         return new Router(routes);
     }
 

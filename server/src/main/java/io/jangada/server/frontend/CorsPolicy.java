@@ -25,10 +25,16 @@ public record CorsPolicy(Set<String> origins, Set<String> hosts) {
 
     /** Returns {@code delegate} with this policy applied to every request. */
     RouteHandler decorate(RouteHandler delegate) {
-        return (exchange, target) -> serve(delegate, exchange, target);
+        return restrictHosts((exchange, target) -> serve(delegate, exchange, target));
     }
 
-    private void serve(RouteHandler delegate, HttpExchange exchange, RequestTarget target) {
+    /** Returns {@code delegate} behind the host check alone, so that it grants no CORS request. */
+    RouteHandler restrictHosts(RouteHandler delegate) {
+        return (exchange, target) -> serveIfHostAllowed(delegate, exchange, target);
+    }
+
+    private void serveIfHostAllowed(
+            RouteHandler delegate, HttpExchange exchange, RequestTarget target) {
         CharSequence authority = exchange.headers().authority();
         String host =
                 host(authority == null ? exchange.header(HttpHeaderNames.HOST) : "" + authority);
@@ -41,6 +47,10 @@ public record CorsPolicy(Set<String> origins, Set<String> hosts) {
                             + ", is not listed in --host-whitelist; add it there or use TLS\n");
             return;
         }
+        delegate.handle(exchange, target);
+    }
+
+    private void serve(RouteHandler delegate, HttpExchange exchange, RequestTarget target) {
         String origin = exchange.header(HttpHeaderNames.ORIGIN);
         // Browsers do not apply CORS to WebSockets, so the server has to check the origin.
         if (WebSocketGateway.isUpgradeRequest(exchange)

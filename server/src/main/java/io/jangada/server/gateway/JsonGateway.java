@@ -65,7 +65,26 @@ public final class JsonGateway implements RouteHandler {
 
     @Override
     public void handle(HttpExchange exchange, RequestTarget target) {
-        ServerMethodDefinition<?, ?> method = method(target);
+        serve(exchange, methodAt(target.path()), metadata(exchange));
+    }
+
+    /**
+     * Returns a handler that serves other paths as JSON. Unlike the gateway, it accepts a client
+     * certificate in the place of a token, as gRPC does. Browsers present their certificate for any
+     * page, so the caller must keep cross-origin requests away from it.
+     */
+    public RouteHandler withCertificateUsers(Map<String, ServerMethodDefinition<?, ?>> byPath) {
+        return (exchange, target) -> {
+            Metadata metadata = metadata(exchange);
+            metadata.discardAll(CallContext.GATEWAY_MARKER);
+            serve(exchange, byPath.get(target.path()), metadata);
+        };
+    }
+
+    private void serve(
+            HttpExchange exchange,
+            @Nullable ServerMethodDefinition<?, ?> method,
+            Metadata metadata) {
         if (method == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
             return;
@@ -78,7 +97,7 @@ public final class JsonGateway implements RouteHandler {
                 new JsonRequestReader(
                         exchange,
                         asProtobufMethod(method),
-                        metadata(exchange),
+                        metadata,
                         new JsonResponseSink.HttpBody(exchange),
                         limits);
         RequestBody body = exchange.body();
@@ -86,8 +105,9 @@ public final class JsonGateway implements RouteHandler {
         reader.readFrom(body::resume);
     }
 
-    private @Nullable ServerMethodDefinition<?, ?> method(RequestTarget target) {
-        return methods.get(GatewayPaths.method(target.path()));
+    /** Returns the method at a path such as {@code /v3/kv/range}, or null if there is none. */
+    public @Nullable ServerMethodDefinition<?, ?> methodAt(String path) {
+        return methods.get(GatewayPaths.method(path));
     }
 
     private static void refuse(HttpExchange exchange, HttpResponseStatus http, Status status) {
@@ -100,7 +120,7 @@ public final class JsonGateway implements RouteHandler {
     /** Starts a call of the method at {@code target}. Returns null if there is no such method. */
     @Nullable JsonRequestReader startCall(
             HttpExchange exchange, RequestTarget target, Metadata metadata, JsonResponseSink out) {
-        ServerMethodDefinition<?, ?> method = method(target);
+        ServerMethodDefinition<?, ?> method = methodAt(target.path());
         return method == null
                 ? null
                 : new JsonRequestReader(exchange, asProtobufMethod(method), metadata, out, limits);

@@ -22,6 +22,9 @@ import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.console.ClusterStateReader;
+import io.jangada.server.console.PeerReports;
+import io.jangada.server.console.Timeline;
 import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RemovalMarker;
@@ -63,6 +66,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -181,11 +185,14 @@ public final class MemberServer implements AutoCloseable {
                 machine(database, attributes, tokens, counters, watchDispatcher, events);
         machine.beforeRestoreIntoMemory(
                 () -> MemberHeap.grow("it has received a snapshot of cluster version 1"));
+        Timeline timeline = new Timeline(data.bootstrap().memberId(), InstantSource.system());
+        machine.setSnapshotListener(timeline);
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), data.bootstrap(), stop);
         StartSummary.log(config, data.storage(), quota.ownBytes());
         Node<Result> node =
                 node(config, nodeConfig, data, machine, timed, removalMarker, attributes);
+        node.addListener(timeline);
         quota.readMembersFrom(node::members);
         events.readTermFrom(() -> node.status().currentTerm());
         MemberView memberView =
@@ -205,6 +212,9 @@ public final class MemberServer implements AutoCloseable {
                 new MemberChangeExecutor(replica, rules, nodeConfig.requestTimeout());
         HealthService health = new HealthService();
         LeaseRenewalBatcher leaseRenewals = leaseRenewals(config, replica, transport, nodeConfig);
+        PeerReports peerReports = new PeerReports(replica, transport::ask, System::nanoTime);
+        transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
+        DurationHistogram walWriteLatency = measureWalWrites(node);
         try {
             ClientFrontend frontend =
                     frontend(
@@ -217,9 +227,15 @@ public final class MemberServer implements AutoCloseable {
                             leaseRenewals,
                             users(config, database, tokens),
                             machine.writeBudgets(),
-                            measureWalWrites(node),
+                            walWriteLatency,
                             new PeerMetrics(replica.self(), transport, timed),
-                            new StoreMetrics(database));
+                            new StoreMetrics(database),
+                            new ClusterStateReader.Sources(
+                                    peerReports,
+                                    timeline,
+                                    walWriteLatency,
+                                    attributes::name,
+                                    database::auth));
             return new MemberServer(
                     config,
                     store,
@@ -292,14 +308,11 @@ public final class MemberServer implements AutoCloseable {
             Replica replica,
             GrpcTransport transport,
             io.jangada.node.Config nodeConfig) {
-        LeaseRenewalBatcher leaseRenewals =
-                new LeaseRenewalBatcher(
-                        replica,
-                        transport::ask,
-                        Duration.ofNanos(nodeConfig.requestTimeout()),
-                        Duration.ofMillis(config.electionMillis()));
-        transport.setRequestHandler(leaseRenewals::handlePeerRequest);
-        return leaseRenewals;
+        return new LeaseRenewalBatcher(
+                replica,
+                transport::ask,
+                Duration.ofNanos(nodeConfig.requestTimeout()),
+                Duration.ofMillis(config.electionMillis()));
     }
 
     private static Replica replica(
@@ -390,7 +403,8 @@ public final class MemberServer implements AutoCloseable {
             WriteBudgets writeBudgets,
             DurationHistogram walWriteLatency,
             PeerMetrics peers,
-            StoreMetrics store)
+            StoreMetrics store,
+            ClusterStateReader.Sources consoleSources)
             throws StartupException {
         Limits limits = new Limits(config.quotaBytes(), config.txnOpsMax());
         AdmissionController admission = new AdmissionController(replica::isBusy);
@@ -428,7 +442,11 @@ public final class MemberServer implements AutoCloseable {
                                 services.responseMemory()::write,
                                 services.callCounter()::write));
         return ClientFrontend.start(
-                config, services, admission, new HealthEndpoints(replica, metrics).routes());
+                config,
+                services,
+                admission,
+                new HealthEndpoints(replica, metrics).routes(),
+                consoleSources);
     }
 
     /**

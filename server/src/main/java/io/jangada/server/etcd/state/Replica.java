@@ -13,6 +13,7 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.FollowerStatus;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
 import io.jangada.node.OpenSessionOutcome;
@@ -23,6 +24,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.Stats;
 import io.jangada.node.TransferOutcome;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -266,6 +269,16 @@ public final class Replica {
 
     public Status status() {
         return node.status();
+    }
+
+    /** See {@link Node#followers}. */
+    public List<FollowerStatus> followers() {
+        return node.followers();
+    }
+
+    /** See {@link Node#memberVersions}. */
+    public Map<ServerId, VersionSupport> memberVersions() {
+        return node.memberVersions();
     }
 
     public Stats stats() {

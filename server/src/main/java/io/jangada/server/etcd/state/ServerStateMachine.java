@@ -34,6 +34,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final Runnable onBatchApplied;
     private final ApplyListener listener;
     private volatile Runnable beforeRestoreIntoMemory = () -> {};
+    private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
 
     /** Observes what is applied, on the apply thread. It must not change replicated state. */
     public interface ApplyListener {
@@ -43,6 +44,17 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
         /** A member announced a name that differs from the one known so far. */
         default void memberNamed(long index, ServerId member, String name) {}
+    }
+
+    /** Observes the node's snapshots, with the store's revision in each. Methods must be short. */
+    public interface SnapshotListener {
+        /** The node has begun to save a snapshot, or a checkpoint if the store is on disk. */
+        default void snapshotTaken(long revision) {}
+
+        /** The node has captured a snapshot to send to a follower. */
+        default void snapshotExported(long revision) {}
+
+        default void snapshotRestored(long revision) {}
     }
 
     private final WriteBudgets budgets = WriteBudgets.ofBudget();
@@ -93,6 +105,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public void flush() {
         database.flush();
+        snapshotListener.snapshotTaken(database.store().revision());
     }
 
     @Override
@@ -222,11 +235,16 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public ServerSnapshot snapshot() {
         StoreImage store = database.snapshot();
+        // With the store on disk, this method serves only backups and hashes.
+        if (!isDurable()) {
+            snapshotListener.snapshotTaken(database.store().revision());
+        }
         return new ServerSnapshot(store, Image.withHeader(attributes.encode(), store));
     }
 
     @Override
     public Image snapshotForFollower() {
+        snapshotListener.snapshotExported(database.store().revision());
         return Image.withHeader(attributes.encode(), database.snapshotForFollower());
     }
 
@@ -284,6 +302,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         beforeRestoreIntoMemory = action;
     }
 
+    public void setSnapshotListener(SnapshotListener listener) {
+        snapshotListener = listener;
+    }
+
     private Loader restorer(Loader store) {
         Loader whole = Loader.withHeader(attributes::restore, store);
         return new Loader() {
@@ -299,6 +321,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
                 counters.snapshotLoad().end();
                 database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
                 tokens.dropInvalidated();
+                snapshotListener.snapshotRestored(database.store().revision());
             }
         };
     }

@@ -1,0 +1,144 @@
+package io.jangada.server.console;
+
+import com.google.protobuf.Struct;
+
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.kv.Store;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.node.VersionSupport;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.state.MemberView;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.metrics.DurationHistogram;
+import io.jangada.server.metrics.GrpcMetricsInterceptor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Answers the console's poll with a {@link ClusterState}. It reads only this member's memory and
+ * the reports of the peers that answer, so it needs no quorum.
+ */
+public final class ClusterStateReader {
+    private final Sources sources;
+    private final RequestExecutor executor;
+    private final Replica replica;
+    private final GrpcMetricsInterceptor calls;
+    private final boolean gatewayEnabled;
+
+    /**
+     * What the cluster view needs besides the services.
+     *
+     * @param names returns a member's name, or an empty string
+     * @param auth supplies the current users and roles
+     */
+    public record Sources(
+            PeerReports peers,
+            Timeline timeline,
+            DurationHistogram fsyncLatency,
+            Function<ServerId, String> names,
+            Supplier<AuthStore> auth) {}
+
+    ClusterStateReader(Sources sources, Services services, boolean gatewayEnabled) {
+        this.sources = sources;
+        this.executor = services.executor();
+        this.replica = executor.replica();
+        this.calls = services.callCounter();
+        this.gatewayEnabled = gatewayEnabled;
+    }
+
+    void read(Struct request, StreamObserver<Struct> out) {
+        CallContext call = CallContext.current();
+        CompletableFuture<PeerReports.Round> round = sources.peers().collect();
+        Runnable respond =
+                () ->
+                        ConsoleResponses.send(
+                                executor.responseMemory(), call, state(call, round.join()), out);
+        CompletableFuture<?> _ =
+                round.whenComplete((_, _) -> executor.readers().readKeys(call, out, respond));
+    }
+
+    private ClusterState state(CallContext call, PeerReports.Round round) {
+        Store store = replica.store();
+        return new ClusterState(
+                Long.toHexString(replica.clusterId()),
+                replica.clusterVersion(),
+                replica.self().toString(),
+                System.currentTimeMillis(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - round.startNanos()),
+                gatewayEnabled,
+                CallerAccess.of(
+                        AuthenticationInterceptor.callerOrNull(call), sources.auth().get().state()),
+                members(round.reports()),
+                new ClusterState.StoreSummary(
+                        store.revision(),
+                        Math.max(0, store.compactRevision()),
+                        store.keys(),
+                        replica.storeBytes(),
+                        replica.quotaBytes()),
+                counters(),
+                sources.timeline().events().stream().map(this::withName).toList());
+    }
+
+    private List<ClusterState.Member> members(Map<ServerId, MemberReport> reports) {
+        Members configuration = replica.memberView().members();
+        Map<ServerId, VersionSupport> versions = replica.memberVersions();
+        List<MemberView.MemberInfo> entries =
+                new ArrayList<>(replica.memberView().entries(configuration));
+        ServerId self = replica.self();
+        // A member that is joining, or was just removed, is not in its own configuration.
+        if (!configuration.all().contains(self)) {
+            entries.add(
+                    new MemberView.MemberInfo(
+                            self, sources.names().apply(self), List.of(), List.of(), true));
+        }
+        List<ClusterState.Member> members = new ArrayList<>();
+        for (MemberView.MemberInfo entry : entries) {
+            ServerId id = entry.id();
+            VersionSupport version = versions.get(id);
+            members.add(
+                    new ClusterState.Member(
+                            id.toString(),
+                            entry.name(),
+                            entry.peerUrls(),
+                            entry.clientUrls(),
+                            configuration.isVoter(id),
+                            !entry.voting(),
+                            version == null ? "" : version.release(),
+                            id.equals(self) ? MemberReport.of(replica) : reports.get(id)));
+        }
+        return members;
+    }
+
+    private ClusterState.Counters counters() {
+        return new ClusterState.Counters(
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                calls.startedCalls(KVGrpc.getRangeMethod()),
+                calls.startedCalls(KVGrpc.getPutMethod())
+                        + calls.startedCalls(KVGrpc.getDeleteRangeMethod())
+                        + calls.startedCalls(KVGrpc.getTxnMethod()),
+                calls.keyValueLatency().readAndKeepMeasuring(),
+                sources.fsyncLatency().totals());
+    }
+
+    private ClusterState.Event withName(Timeline.Event event) {
+        return new ClusterState.Event(
+                event.sequence(),
+                event.timeMillis(),
+                event.kind(),
+                event.member().toString(),
+                sources.names().apply(event.member()),
+                event.number());
+    }
+}

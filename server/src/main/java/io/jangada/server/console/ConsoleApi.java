@@ -1,0 +1,84 @@
+package io.jangada.server.console;
+
+import com.google.protobuf.Struct;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ServerCalls;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.server.etcd.Services;
+import io.jangada.server.gateway.JsonGateway;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The calls that the console's page may make. All of them pass the interceptors of the API, so the
+ * same logins, permissions and rate limits apply.
+ */
+public final class ConsoleApi {
+    /** The calls that are the JSON gateway's own, by their paths below {@code /v3/}. */
+    private static final List<String> GATEWAY_CALLS =
+            List.of(
+                    "auth/authenticate",
+                    "kv/range",
+                    "kv/txn",
+                    "kv/compaction",
+                    "watch",
+                    "lease/leases",
+                    "lease/timetolive",
+                    "cluster/member/promote",
+                    "cluster/member/remove",
+                    "maintenance/alarm",
+                    "maintenance/snapshot",
+                    "maintenance/transfer-leadership");
+
+    private ConsoleApi() {}
+
+    /**
+     * Returns the console's routes.
+     *
+     * @param gatewayEnabled whether the member serves its API as JSON. If not, the console only
+     *     shows the cluster view, because the operator has chosen to keep the data off plain HTTP
+     */
+    public static ConsoleRoutes routes(
+            ClusterStateReader.Sources sources,
+            Services services,
+            JsonGateway gateway,
+            boolean gatewayEnabled) {
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        ClusterStateReader state = new ClusterStateReader(sources, services, gatewayEnabled);
+        methods.put(
+                ConsoleRoutes.API_PATH + "state",
+                services.intercept(checkedAs(MaintenanceGrpc.getStatusMethod(), state::read)));
+        if (gatewayEnabled) {
+            KeyPager pager = new KeyPager(services.executor(), services.guard());
+            methods.put(
+                    ConsoleRoutes.API_PATH + "keys",
+                    services.intercept(checkedAs(KVGrpc.getRangeMethod(), pager::read)));
+            for (String call : GATEWAY_CALLS) {
+                methods.put(
+                        ConsoleRoutes.API_PATH + call,
+                        Objects.requireNonNull(gateway.methodAt("/v3/" + call), call));
+            }
+        }
+        return new ConsoleRoutes(gateway.withCertificateUsers(methods));
+    }
+
+    /**
+     * Gives a call of the console the name of its equivalent in the API. The interceptors decide by
+     * that name, so they check and count the two alike.
+     */
+    private static ServerMethodDefinition<Struct, Struct> checkedAs(
+            MethodDescriptor<?, ?> equivalent, ServerCalls.UnaryMethod<Struct, Struct> call) {
+        MethodDescriptor.Marshaller<Struct> marshaller =
+                ProtoUtils.marshaller(Struct.getDefaultInstance());
+        return ServerMethodDefinition.create(
+                equivalent.toBuilder(marshaller, marshaller).build(),
+                ServerCalls.asyncUnaryCall(call));
+    }
+}

@@ -1,0 +1,140 @@
+package io.jangada.server.console;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Page;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Range;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.auth.Caller;
+import io.jangada.kv.auth.Guard;
+import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.state.EtcdError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lists one page of the keys in a range, with the permission check of a serializable Range call.
+ * That call counts all keys of its range, whatever its limit. This one reads only the keys that it
+ * returns, and skips each folder with one seek.
+ *
+ * <p>A request has {@code key} and {@code range_end}, as in the API. With {@code folders_after},
+ * keys that are equal up to the first slash after that many bytes become one folder.
+ */
+final class KeyPager {
+    static final int PAGE_ENTRIES_MAX = 50;
+
+    /** A page ends with the key that reaches this size. */
+    static final int PAGE_KEY_BYTES_MAX = 64 << 10;
+
+    private static final int NO_FOLDERS = Integer.MAX_VALUE;
+
+    private final RequestExecutor executor;
+    private final Guard guard;
+
+    /**
+     * @param next the key at which the next page starts; null on the last page
+     */
+    record KeyPage(long revision, List<Entry> entries, @Nullable String next) {}
+
+    /** A key, or a folder. A folder has only a name, which ends with a slash. */
+    record Entry(String key, boolean folder, long version, long modRevision, long lease) {}
+
+    KeyPager(RequestExecutor executor, Guard guard) {
+        this.executor = executor;
+        this.guard = guard;
+    }
+
+    void read(Struct request, StreamObserver<Struct> out) {
+        Span span;
+        try {
+            span = new Span(key(request, "key"), key(request, "range_end"));
+        } catch (IllegalArgumentException _) {
+            out.onError(
+                    Status.INVALID_ARGUMENT
+                            .withDescription("key and range_end must be base64, and not empty")
+                            .asRuntimeException());
+            return;
+        }
+        Value folders = request.getFieldsMap().get("folders_after");
+        int foldersAfter =
+                folders == null ? NO_FOLDERS : Math.max(0, (int) folders.getNumberValue());
+        CallContext call = CallContext.current();
+        Caller caller = AuthenticationInterceptor.caller(call);
+        executor.readers().scan(call, out, () -> send(call, page(caller, span, foldersAfter), out));
+    }
+
+    private static Key key(Struct request, String field) {
+        String text =
+                request.getFieldsOrDefault(field, Value.getDefaultInstance()).getStringValue();
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException(field + " is missing");
+        }
+        return Base64Keys.decode(text);
+    }
+
+    private KeyPage page(Caller caller, Span span, int foldersAfter) {
+        Store store = executor.replica().store();
+        Refusal denied = guard.checkOperation(caller, Range.of(span), store);
+        if (denied != null) {
+            throw EtcdError.of(denied).exception();
+        }
+        try (Pin pin = store.pin()) {
+            return page(pin, span, foldersAfter);
+        }
+    }
+
+    private static KeyPage page(Pin pin, Span span, int foldersAfter) {
+        List<Entry> entries = new ArrayList<>();
+        long keyBytes = 0;
+        Key from = span.key();
+        while (from != null) {
+            Page found = pin.page(new Span(from, span.end()), 1, Long.MAX_VALUE, true);
+            if (found.kvs().isEmpty()) {
+                break;
+            }
+            if (entries.size() == PAGE_ENTRIES_MAX || keyBytes >= PAGE_KEY_BYTES_MAX) {
+                return new KeyPage(pin.revision(), entries, Base64Keys.encode(from));
+            }
+            KeyValue pair = found.kvs().getFirst();
+            Key folder = folderOf(pair.key(), foldersAfter);
+            keyBytes += (folder == null ? pair.key() : folder).size();
+            if (folder == null) {
+                String key = Base64Keys.encode(pair.key());
+                entries.add(
+                        new Entry(key, false, pair.version(), pair.modRevision(), pair.lease()));
+                from = found.next();
+            } else {
+                entries.add(new Entry(Base64Keys.encode(folder), true, 0, 0, 0));
+                from = Span.prefix(folder).end();
+            }
+        }
+        return new KeyPage(pin.revision(), entries, null);
+    }
+
+    /** Returns the key up to its first slash from {@code start} on, or null if it has none. */
+    private static @Nullable Key folderOf(Key key, int start) {
+        for (int i = start; i < key.size(); i++) {
+            if (key.at(i) == '/') {
+                return Key.copyOf(key.buffer().slice(0, i + 1));
+            }
+        }
+        return null;
+    }
+
+    private void send(CallContext call, KeyPage page, StreamObserver<Struct> out) {
+        ConsoleResponses.send(executor.responseMemory(), call, page, out);
+    }
+}

@@ -1,0 +1,54 @@
+package io.jangada.server.console;
+
+import io.jangada.node.FollowerStatus;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
+import io.jangada.server.etcd.state.Replica;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * What one member says about itself. Members exchange it as JSON, so a component can be added, but
+ * not renamed. Member IDs are hexadecimal.
+ *
+ * @param role the name of a {@link io.jangada.raft.Standing}
+ * @param leader null if the member knows no leader
+ * @param alarms the names of the active alarms
+ * @param followers empty unless the member leads
+ */
+public record MemberReport(
+        String role,
+        long term,
+        @Nullable String leader,
+        long commitIndex,
+        long appliedIndex,
+        boolean caughtUp,
+        long storeBytes,
+        List<String> alarms,
+        List<Follower> followers) {
+
+    /** The leader's view of another member; see {@link FollowerStatus}. */
+    public record Follower(String id, long matchIndex, long lag, boolean responsive) {}
+
+    static MemberReport of(Replica replica) {
+        Status status = replica.status();
+        ServerId leader = status.leader();
+        return new MemberReport(
+                status.role().name(),
+                status.currentTerm(),
+                leader == null ? null : leader.toString(),
+                status.commitIndex(),
+                status.lastApplied(),
+                replica.hasCaughtUp(),
+                replica.storeBytes(),
+                replica.isFull() ? List.of("NOSPACE") : List.of(),
+                replica.followers().stream().map(MemberReport::follower).toList());
+    }
+
+    private static Follower follower(FollowerStatus status) {
+        return new Follower(
+                status.id().toString(), status.matchIndex(), status.lag(), status.isResponsive());
+    }
+}

@@ -1,0 +1,117 @@
+package io.jangada.server.console;
+
+import com.google.gson.JsonParseException;
+
+import io.jangada.node.VersionSupport;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.transport.Answerer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Asks the other members for their {@link MemberReport}s, and answers their requests. It asks only
+ * when a console polls, and all consoles share one round of requests. Thread-safe.
+ */
+public final class PeerReports {
+    /** The least time between two rounds, and how long a round waits for a member. */
+    static final Duration ROUND = Duration.ofMillis(500);
+
+    /** Shorter than any batch of lease queries, which is the only other request between members. */
+    private static final Bytes REQUEST = Bytes.utf8("R");
+
+    private final Replica replica;
+    private final PeerRpc peers;
+    private final LongSupplier clock;
+
+    private @Nullable CompletableFuture<Round> latest;
+    private long latestStartNanos;
+
+    /** The reports of the members that have answered requests sent at {@code startNanos}. */
+    public record Round(long startNanos, Map<ServerId, MemberReport> reports) {}
+
+    /**
+     * @param clock a monotonic clock in nanoseconds
+     */
+    public PeerReports(Replica replica, PeerRpc peers, LongSupplier clock) {
+        this.replica = replica;
+        this.peers = peers;
+        this.clock = clock;
+    }
+
+    /** Returns a handler that answers requests for a report, and passes on all others. */
+    public Answerer answerBefore(Answerer others) {
+        return new Answerer() {
+            @Override
+            public void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
+                if (request.equals(REQUEST)) {
+                    sendReport(callback);
+                } else {
+                    others.answer(from, request, callback);
+                }
+            }
+        };
+    }
+
+    /** Uses another thread: loading the JSON classes on the transport's would delay heartbeats. */
+    private void sendReport(Consumer<@Nullable Bytes> callback) {
+        CompletableFuture<?> _ =
+                CompletableFuture.supplyAsync(() -> ConsoleJson.encode(MemberReport.of(replica)))
+                        .whenComplete((report, _) -> callback.accept(report));
+    }
+
+    /** Returns the current round, and starts one if the last is too old. */
+    public synchronized CompletableFuture<Round> collect() {
+        long now = clock.getAsLong();
+        if (latest == null || (latest.isDone() && now - latestStartNanos >= ROUND.toNanos())) {
+            latestStartNanos = now;
+            latest = askAll(now);
+        }
+        return latest;
+    }
+
+    private CompletableFuture<Round> askAll(long startNanos) {
+        Map<ServerId, MemberReport> reports = new ConcurrentHashMap<>();
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        Map<ServerId, VersionSupport> versions = replica.memberVersions();
+        for (ServerId member : replica.memberView().members().all()) {
+            // Release 0.4.0 would take the request for an empty batch of lease queries.
+            if (member.equals(replica.self())
+                    || VersionSupport.UNADVERTISED.equals(versions.get(member))) {
+                continue;
+            }
+            CompletableFuture<Bytes> response = new CompletableFuture<>();
+            peers.call(
+                    member,
+                    REQUEST,
+                    ROUND,
+                    bytes -> response.complete(bytes == null ? Bytes.EMPTY : bytes));
+            requests.add(response.thenAcceptAsync(bytes -> addReport(reports, member, bytes)));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> new Round(startNanos, reports));
+    }
+
+    private static void addReport(
+            Map<ServerId, MemberReport> reports, ServerId member, Bytes response) {
+        if (response.isEmpty()) {
+            return;
+        }
+        try {
+            reports.put(member, ConsoleJson.decode(response, MemberReport.class));
+        } catch (JsonParseException _) {
+            // The console shows the member as one that has not answered.
+        }
+    }
+}
