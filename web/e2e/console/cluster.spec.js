@@ -1,0 +1,116 @@
+import { Cluster } from './cluster.js';
+import { button, confirm, expect, expectAccessible, memberRow, open, region, SCRIPT_TAG, test } from './fixtures.js';
+
+// The tests share one cluster, and the last ones take it apart.
+test.describe.configure({ mode: 'serial' });
+
+let cluster;
+test.beforeAll(() => (cluster = new Cluster()).start(['a', 'b', SCRIPT_TAG]));
+test.afterAll(() => cluster.stop());
+
+async function roles() {
+  const leader = await cluster.leader();
+  return [leader, ...cluster.members.slice(0, 3).filter((member) => member !== leader)];
+}
+
+test('a follower shows every member, with the match indexes of the leader', async ({ page }) => {
+  const [leader, follower, other] = await roles();
+  await open(page, follower);
+
+  await expect(page.getByRole('banner')).toContainText(`View of ${follower.name}`);
+  await expect(memberRow(page, leader.name)).toContainText(/Leader.*Healthy\s*\d+\.\d+\.\d+/s);
+  await expect(memberRow(page, other.name).locator('[data-label=Match]')).toHaveText(/^[1-9]\d*$/);
+  await expect(memberRow(page, other.name).locator('[data-label=Lag]')).toHaveText('0');
+  await expect(region(page, 'Timeline')).toContainText('a snapshot');
+  await expect(memberRow(page, SCRIPT_TAG)).toBeVisible();
+  await expect(page.locator('body script')).toHaveCount(0);
+  await expectAccessible(page);
+});
+
+test('the charts follow the load', async ({ page }) => {
+  const [leader] = await roles();
+  await open(page, leader);
+
+  await expect(async () => {
+    await leader.put('load', 'x');
+    const text = await page.locator('.charts').innerText();
+    expect(text).toMatch(/Writes [1-9].*Request latency.*Mean \d.*Fsync time.*Mean \d.*B of \d/s);
+  }).toPass({ intervals: [100], timeout: 30_000 });
+});
+
+test('a hidden tab neither polls nor watches', async ({ page }) => {
+  const [leader] = await roles();
+  await page.clock.install();
+  await open(page, leader, 'keys');
+  await expect(region(page, 'Live changes')).toContainText('Watching');
+
+  const watchEnded = page.waitForEvent('requestfailed', (request) => request.url().endsWith('/watch'));
+  await page.evaluate(() => {
+    Object.defineProperty(document, 'hidden', { value: true });
+    document.dispatchEvent(new Event('visibilitychange'));
+    window.fetches = 0;
+    window.fetch = () => new Promise(() => window.fetches++);
+  });
+  await watchEnded;
+  await page.clock.runFor(60_000);
+
+  expect(await page.evaluate(() => window.fetches)).toBe(0);
+});
+
+test('moves the leader, and sends the user of a follower to the leader', async ({ page }) => {
+  const [leader, follower] = await roles();
+  await open(page, follower);
+  await button(page, `Make leader: ${follower.name}`).click();
+  await page.getByRole('dialog').getByRole('link', { name: `${leader.url}/console` }).click();
+
+  await expect(page.getByRole('banner')).toContainText(`View of ${leader.name}`);
+  await button(page, `Make leader: ${follower.name}`).click();
+  await expectAccessible(page);
+  await confirm(page, 'Move leader');
+
+  await expect(memberRow(page, follower.name)).toContainText('Leader');
+  expect(await cluster.leader()).toBe(follower);
+});
+
+test('promotes and removes a member, but not when the dialog is cancelled', async ({ page }) => {
+  const [leader] = await roles();
+  const learner = await cluster.addLearner('d');
+  await open(page, learner);
+  await expect(memberRow(page, 'd')).toContainText(/Learner.*Healthy/s);
+  await open(page, leader);
+
+  await button(page, 'Remove: d').click();
+  await button(page, 'Cancel').click();
+  await expect(memberRow(page, 'd').locator('[data-label=Lag]')).toHaveText('0');
+  await button(page, 'Promote: d').click();
+  await confirm(page, 'Promote');
+  await expect(memberRow(page, 'd')).toContainText('Follower');
+  await button(page, 'Remove: d').click();
+  await confirm(page, 'Remove member');
+
+  await expect(memberRow(page, 'd')).toHaveCount(0);
+  await expect(region(page, 'Timeline')).toContainText(/was removed.*became a voter.*was added as a learner/s);
+  await learner.kill();
+});
+
+test('shows the new leader after a kill, and stays useful without a quorum', async ({ page }) => {
+  const [leader, viewer, other] = await roles();
+  await open(page, viewer);
+  await expect(memberRow(page, leader.name)).toContainText('Leader');
+
+  await leader.kill();
+  const successor = await cluster.leader();
+  const { raftTerm } = await successor.call('maintenance/status');
+  await expect(memberRow(page, successor.name)).toContainText('Leader');
+  await expect(memberRow(page, leader.name)).toContainText('Unreachable');
+  await expect(region(page, 'Timeline')).toContainText(`${successor.name} leads in term ${raftTerm}`);
+
+  await other.kill();
+  await page.reload();
+  await expect(page.getByRole('main')).toContainText(/No quorum\s*1 of 3 voters answer/);
+  await expect(page.getByRole('alert')).toContainText(`${viewer.name} knows no leader`);
+  await expectAccessible(page);
+  await page.getByRole('link', { name: 'Keys' }).click();
+  await page.getByRole('link', { name: 'load' }).click();
+  await expect(page.getByRole('group', { name: 'Value', exact: true })).toHaveText('x');
+});

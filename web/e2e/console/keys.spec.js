@@ -1,0 +1,213 @@
+import { join } from 'node:path';
+import { base64, Cluster, jangada } from './cluster.js';
+import { button, confirm, expect, expectAccessible, open, region, SCRIPT_TAG, test } from './fixtures.js';
+
+let cluster;
+let member;
+test.beforeAll(async () => {
+  cluster = new Cluster();
+  [member] = await cluster.start(['solo'], [`--quota-backend-bytes=${8 << 20}`]);
+});
+test.afterAll(() => cluster.stop());
+
+const value = (page) => page.getByRole('group', { name: 'Value', exact: true });
+const draft = (page) => page.getByLabel('New value');
+const stored = async (key) => (await member.get(key))?.value.toString();
+
+async function save(page) {
+  await button(page, 'Save').click();
+  await expect(draft(page)).toBeHidden();
+}
+
+test('browses by folder and prefix, in pages', async ({ page }) => {
+  await Promise.all(Array.from({ length: 60 }, (_, i) => member.put(`tree/many/${String(i).padStart(2, '0')}`, '')));
+  await member.put('tree/one', '1');
+  await open(page, member, 'keys', { prefix: 'tree/' });
+  const entries = region(page, 'Key list').getByRole('table').getByRole('link');
+
+  await expect(entries).toHaveText(['many/', 'one']);
+  await entries.first().click();
+  await expect(entries).toHaveCount(50);
+  await button(page, 'Next').click();
+  await expect(entries).toHaveText(['50', '51', '52', '53', '54', '55', '56', '57', '58', '59']);
+  await button(page, 'Previous').click();
+  await expect(entries).toHaveCount(50);
+  await page.getByLabel('Prefix').fill('tree/many/4');
+  await button(page, 'Browse').click();
+  await expect(entries).toHaveCount(10);
+});
+
+test('creates, edits and deletes a key with the keyboard alone', async ({ page }) => {
+  const { keyboard } = page;
+  async function press(target) {
+    await expect(target).toBeVisible();
+    for (let i = 0; i < 100 && !(await target.evaluate((element) => element === document.activeElement)); i++) await keyboard.press('Tab');
+    await expect(target).toBeFocused();
+    await keyboard.press('Enter');
+  }
+  await open(page, member);
+
+  await press(page.getByRole('link', { name: 'Keys' }));
+  await press(button(page, 'New key'));
+  await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toBeFocused();
+  await keyboard.type('typed');
+  await press(draft(page));
+  await keyboard.press('Backspace');
+  await keyboard.type('one');
+  await press(button(page, 'Save'));
+  await press(button(page, 'Edit'));
+  await expect(draft(page)).toBeFocused();
+  await keyboard.press('End');
+  await keyboard.type(' two');
+  await press(button(page, 'Save'));
+  await expect(value(page)).toHaveText('one two');
+  expect(await stored('typed')).toBe('one two');
+
+  await press(button(page, 'Delete'));
+  await keyboard.press('Escape');
+  await expect(button(page, 'Delete')).toBeFocused();
+  await keyboard.press('Enter');
+  await press(button(page.getByRole('dialog'), 'Delete'));
+  await expect(region(page, 'Key')).toContainText('This key does not exist');
+});
+
+test('a conflict overwrites nothing and loses no text', async ({ page }) => {
+  await member.put('contested', 'first');
+  await open(page, member, 'keys', { key: 'contested' });
+  await button(page, 'Edit').click();
+  await draft(page).fill('mine');
+  await member.put('contested', 'theirs');
+
+  await button(page, 'Save').click();
+  await expect(page.getByRole('group', { name: 'Current value' })).toHaveText('theirs');
+  await expect(draft(page)).toHaveValue('mine');
+  expect(await stored('contested')).toBe('theirs');
+  await expectAccessible(page);
+
+  await button(page, 'Overwrite with my value').click();
+  await expect(value(page)).toHaveText('mine');
+  expect(await stored('contested')).toBe('mine');
+});
+
+test('an edit keeps the lease, the line breaks, the byte order mark and large numbers', async ({ page }) => {
+  const lease = '9223372036854775807';
+  const json = (flag) => `\uFEFF{\r\n"id": 18446744073709551615, "on": ${flag}\r\n}`;
+  await member.call('lease/grant', { ID: lease, TTL: 3600 });
+  await member.put('leased/json', json(false), lease);
+  await open(page, member, 'leases');
+  await page.getByRole('link', { name: '7fffffffffffffff' }).click();
+  await expect(region(page, 'Lease')).toContainText(/Granted\s*1 h 0 min\s*Time left\s*\d/);
+  await expectAccessible(page);
+  await page.getByRole('link', { name: 'leased/json' }).click();
+
+  await expect(value(page)).toContainText('"id": 18446744073709551615');
+  await button(page, 'Edit').click();
+  const text = await draft(page).inputValue();
+  await draft(page).fill(text.replace('false', 'tru'));
+  await button(page, 'Save').click();
+  await expect(page.getByRole('alert')).toContainText('not valid JSON');
+  await draft(page).fill(text.replace('false', 'true'));
+  await save(page);
+
+  expect(await member.get('leased/json')).toMatchObject({ lease, value: Buffer.from(json(true)) });
+});
+
+test('shows and edits a binary value under a binary key', async ({ page }) => {
+  const key = Buffer.from([...Buffer.from('binary/'), 0xff, 0x00, 0x5c]);
+  await member.put(key, [0x00, 0xfe, 0x0d]);
+  await open(page, member, 'keys', { prefix: 'binary/' });
+  await page.getByRole('link', { name: '\\xff\\x00\\\\', exact: true }).click();
+
+  await expect(value(page)).toHaveText('00 fe 0d');
+  await button(page, 'Edit').click();
+  await draft(page).fill('00 fe 0d 80');
+  await button(page, 'Base64').click();
+  await expect(draft(page)).toHaveValue('AP4NgA==');
+  await save(page);
+  expect([...(await member.get(key)).value]).toEqual([0x00, 0xfe, 0x0d, 0x80]);
+});
+
+test('shows markup in keys and values as text', async ({ page }) => {
+  const key = `markup/${SCRIPT_TAG}`;
+  const markup = `${SCRIPT_TAG}<img src=x onerror=alert(2)>`;
+  await open(page, member, 'keys', { prefix: 'markup/' });
+  await expect(region(page, 'Live changes')).toContainText('Watching');
+  await member.put(key, markup);
+
+  await expect(region(page, 'Live changes')).toContainText(markup);
+  await region(page, 'Live changes').getByRole('link', { name: key }).click();
+  await expect(value(page)).toHaveText(markup);
+  await expect(region(page, 'History')).toContainText(markup);
+  await button(page, 'Delete').click();
+  await expect(page.getByRole('dialog')).toContainText(key);
+  await expect(page.locator('body script, main img, dialog img')).toHaveCount(0);
+});
+
+test('keeps only the last hundred live changes', async ({ page }) => {
+  await open(page, member, 'keys', { prefix: 'busy/' });
+  await expect(region(page, 'Live changes')).toContainText('Watching');
+  await member.call('kv/txn', { success: Array.from({ length: 120 }, (_, i) => ({ request_put: { key: base64(`busy/${i}`) } })) });
+  await member.call('kv/deleterange', { key: base64('busy/7') });
+
+  await expect(region(page, 'Live changes').getByRole('listitem').first()).toContainText(/Delete\s*busy\/7/);
+  await expect(region(page, 'Live changes').getByRole('listitem')).toHaveCount(100);
+});
+
+test('shows the history across a deletion, and then back to a compaction', async ({ page }) => {
+  await member.put('story', 'earlier life');
+  await member.call('kv/deleterange', { key: base64('story') });
+  const revisions = [];
+  for (let i = 1; i <= 13; i++) revisions.push((await member.put('story', `chapter ${i}`)).header.revision);
+  await open(page, member, 'keys', { key: 'story' });
+  const versions = region(page, 'History').getByRole('listitem');
+
+  await button(page, 'Show older versions').click();
+  await button(page, 'Search for deleted versions').click();
+  await expect(region(page, 'History')).toContainText(/chapter 13.*chapter 1\s.*Deleted.*earlier life.*whole history/s);
+  await expect(versions).toHaveCount(15);
+
+  await open(page, member);
+  await button(page, 'Compact').click();
+  await page.getByLabel('Revision').fill(revisions[10]);
+  await confirm(page, 'Compact');
+  await expect(region(page, 'Maintenance')).toContainText(`Compacted to revision ${revisions[10]}`);
+  await open(page, member, 'keys', { key: 'story' });
+  await page.reload();
+  await expect(versions).toHaveText([/chapter 13/, /chapter 12/, /chapter 11/]);
+  await expect(region(page, 'History')).toContainText('is compacted');
+});
+
+test('reports a lost connection, keeps the draft, and recovers by itself', async ({ page }) => {
+  await member.put('durable', 'before');
+  await open(page, member, 'keys', { key: 'durable' });
+  await button(page, 'Edit').click();
+  await draft(page).fill('after');
+
+  await member.kill();
+  await expect(page.getByText('Connection lost.')).toBeVisible();
+  await expect(page.getByRole('banner')).toContainText(/\d s old/);
+  await member.start();
+  await expect(page.getByText('Connection lost.')).toBeHidden();
+
+  await save(page);
+  await expect(region(page, 'Live changes')).toContainText(/durable\s*after/);
+});
+
+test('downloads a valid backup of a full store, and disarms the alarm', async ({ page }) => {
+  await expect(async () => {
+    await expect(member.put('filler', Buffer.alloc(256 << 10))).rejects.toThrow('space exceeded');
+  }).toPass({ intervals: [1], timeout: 30_000 });
+  const { header } = await member.call('maintenance/status');
+  await open(page, member);
+  await expect(page.getByRole('alert')).toContainText('Alarm NOSPACE on solo');
+
+  await button(page, 'Download backup').click();
+  const [download] = await Promise.all([page.waitForEvent('download'), confirm(page, 'Download')]);
+  const file = join(cluster.directory, download.suggestedFilename());
+  await download.saveAs(file);
+  expect(String(JSON.parse(await jangada('snapshot', 'status', file, '-w', 'json')).revision)).toBe(header.revision);
+
+  await button(page, 'Disarm').click();
+  await confirm(page, 'Disarm');
+  await expect(region(page, 'Maintenance')).toContainText('None active');
+});
