@@ -32,7 +32,7 @@ export class Plot {
       cursor: { show: false },
       scales: {
         x: { range: (_, first, last) => [Math.min(first, last - SPAN_SECONDS_MIN), last] },
-        y: { range: (_, __, highest) => [0, highest * 1.15 || 1] },
+        y: { range: (_, __, highest) => [0, Math.max(highest * 1.15, 1)] },
       },
       axes: [
         { ...axis, size: 22, space: 80, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => formatTime(tick * 1000).slice(-8)) },
