@@ -355,6 +355,25 @@ public final class Raft {
         return state.durableTerm();
     }
 
+    /** Returns the server that got this one's vote in the current term, durable or not, or null. */
+    public @Nullable ServerId votedFor() {
+        return state.votedFor();
+    }
+
+    /**
+     * Returns the servers whose votes or pre-votes this server has counted in its campaign, ordered
+     * by id; empty unless it is a candidate or a pre-candidate.
+     */
+    public List<ServerId> grantedVotes() {
+        if (!(state.role instanceof Candidate candidate)) {
+            return List.of();
+        }
+        return IntStream.range(0, candidate.granted.length)
+                .filter(i -> candidate.granted[i])
+                .mapToObj(state.quorum::serverAt)
+                .toList();
+    }
+
     /**
      * Returns the configuration in effect, which is the latest one in the log, committed or not.
      */

@@ -76,6 +76,19 @@ final class RaftTest {
     }
 
     @Test
+    void candidateReportsTheVotesThatItHasCounted() {
+        ServerId self = new ServerId(1);
+        Raft raft = new Cluster(3).server(1);
+        raft.step(new Input.ElectionElapsed());
+        assertThat(raft.grantedVotes()).containsExactly(self);
+        assertThat(raft.votedFor()).isNull();
+
+        raft.step(new Input.Receive(new ServerId(2), new Message.PreVoteReply(1, true)));
+        assertThat(raft.votedFor()).isEqualTo(self);
+        assertThat(raft.grantedVotes()).as("its own vote is not durable yet").isEmpty();
+    }
+
+    @Test
     void threeServersElectReplicateCommitAndApply() {
         Cluster cluster = new Cluster(3);
         cluster.lead(1);
