@@ -3,6 +3,8 @@ package io.jangada.sim;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.history.Wgl;
 import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.script.FailureTrace;
+import io.jangada.sim.script.FailureTraceRecorder;
 import io.jangada.sim.script.ScriptRecorder;
 import io.jangada.sim.script.ScriptRun;
 import io.jangada.sim.script.ViolationReport;
@@ -18,6 +20,7 @@ import io.jangada.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Shrinks a failing seed to a minimal failing run and formats the report of it. */
 public final class FailureReport {
@@ -35,16 +38,21 @@ public final class FailureReport {
         World.Run run = scene.world().run();
         return run.violation() == null
                 ? List.of()
-                : lines(scene, WorkloadKind.KEY_VALUE, run.nanos(), run.violation());
+                : lines(scene, WorkloadKind.KEY_VALUE, run.nanos(), run.violation(), trace -> {});
     }
 
     /**
      * Shrinks a failed run and returns the lines of its report.
      *
      * @param failedAt simulated nanoseconds at which the run of {@code scene} hit {@code violation}
+     * @param onTrace receives the steps of the shrunk run, for the playground
      */
     static List<String> lines(
-            Scene scene, WorkloadKind workload, long failedAt, Violation violation) {
+            Scene scene,
+            WorkloadKind workload,
+            long failedAt,
+            Violation violation,
+            Consumer<FailureTrace> onTrace) {
         List<String> lines = new ArrayList<>();
         SceneShrinker.ShrinkResult shrunk =
                 SceneShrinker.shrink(
@@ -83,6 +91,12 @@ public final class FailureReport {
                     story == null
                             ? ViolationReport.lines(recording, again)
                             : ViolationReport.lines(story));
+            String title = "Seed %d, %s workload".formatted(scene.seed(), workload.word());
+            onTrace.accept(
+                    story == null
+                            ? FailureTraceRecorder.ofWorld(
+                                    title, workload.world(minimal), minimal.setup().core(), again)
+                            : FailureTraceRecorder.ofScript(title, story, again));
         }
         return lines;
     }

@@ -1,6 +1,9 @@
 package io.jangada.sim;
 
+import com.google.gson.Gson;
+
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.script.FailureTrace;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.SavedSeed;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +156,14 @@ final class SimCommand implements Callable<Integer> {
             description = "Checkpoint file for --resume (default: a file in target/sim).")
     @Nullable Path checkpointFile;
 
+    @Option(
+            names = "--failure-file",
+            paramLabel = "FILE",
+            description =
+                    "Where to save the steps of a failing seed for \"jangada playground\" (default:"
+                            + " a file in target/sim).")
+    @Nullable Path failureFile;
+
     @Option(names = "--trace", description = "Print every event. Requires --seed.")
     boolean trace;
 
@@ -197,7 +209,8 @@ final class SimCommand implements Callable<Integer> {
             return Main.fail("--workload cannot be combined with --write, --mutants or --mutant");
         }
         if (seed != null && mutantIds.size() == 1) {
-            return SingleMutantRun.runSeed(mutantIds.getFirst(), seed);
+            String id = mutantIds.getFirst();
+            return SingleMutantRun.runSeed(id, seed, failureFile(id + "-" + seed));
         }
         if (mutants || !mutantIds.isEmpty()) {
             int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
@@ -407,8 +420,30 @@ final class SimCommand implements Callable<Integer> {
                                 longer ? " --long" : "",
                                 Draw.WORLDS,
                                 kind.word()));
-        FailureReport.lines(scene, kind, run.nanos(), violation).forEach(SimCommand::print);
+        List<FailureTrace> traces = new ArrayList<>();
+        FailureReport.lines(scene, kind, run.nanos(), violation, traces::add)
+                .forEach(SimCommand::print);
+        Path saved = failureFile("%s-%d-%s".formatted(family, scene.seed(), kind.word()));
+        traces.forEach(steps -> save(steps, saved));
         return 1;
+    }
+
+    private Path failureFile(String name) {
+        Path root = Path.of(System.getProperty("jangada.root", ""));
+        return failureFile == null
+                ? root.resolve("target/sim/failure-" + name + ".json")
+                : failureFile;
+    }
+
+    private static void save(FailureTrace steps, Path target) {
+        print("");
+        try {
+            Files.createDirectories(target.toAbsolutePath().resolveSibling(""));
+            Files.writeString(target, new Gson().toJson(steps));
+            print("to step through it: ./jangada playground " + target);
+        } catch (IOException failed) {
+            print("cannot save the steps to %s: %s".formatted(target, failed));
+        }
     }
 
     @SuppressWarnings("SystemOut")

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs one simulator seed against one mutant and prints the full failure report. */
 final class SingleMutantRun {
     private SingleMutantRun() {}
 
-    static int runSeed(String id, long seed) throws IOException {
+    static int runSeed(String id, long seed, Path failureFile) throws IOException {
         Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();
         try (MutantCompiler workshop =
                 new MutantCompiler(root, System.getProperty("java.class.path"))) {
@@ -24,7 +26,11 @@ final class SingleMutantRun {
                     String family = mutant.engine() == MutantEngine.SIM ? mutant.argument() : "mix";
                     try (URLClassLoader loader = workshop.loader(workshop.compile(mutant))) {
                         String options = "--family " + family.replace(" ", " --workload ");
-                        return run(loader, ("sim --seed " + seed + " " + options).split(" ", -1));
+                        List<String> arguments =
+                                new ArrayList<>(List.of("sim", "--failure-file=" + failureFile));
+                        arguments.addAll(
+                                List.of(("--seed " + seed + " " + options).split(" ", -1)));
+                        return run(loader, arguments.toArray(String[]::new));
                     }
                 }
             }

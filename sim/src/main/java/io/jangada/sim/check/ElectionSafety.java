@@ -21,6 +21,7 @@ final class ElectionSafety extends Invariant {
         if (now.role() != Standing.LEADER || server.leads(now.currentTerm())) {
             return null;
         }
+        countComparison();
         ServerId other = leaders.putIfAbsent(now.currentTerm(), server.id());
         return other == null || other.equals(server.id())
                 ? null

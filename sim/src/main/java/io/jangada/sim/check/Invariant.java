@@ -23,6 +23,7 @@ abstract class Invariant {
             ConfigurationHistory configurations) {}
 
     private final String id;
+    private long comparisons;
 
     Invariant(String id) {
         this.id = id;
@@ -30,6 +31,15 @@ abstract class Invariant {
 
     final String id() {
         return id;
+    }
+
+    /** Counts an event that could have violated this invariant, and that it has examined. */
+    final void countComparison() {
+        comparisons++;
+    }
+
+    final long comparisons() {
+        return comparisons;
     }
 
     /**

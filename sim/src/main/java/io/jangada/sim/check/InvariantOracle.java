@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Checks every invariant against everything that the members do, and keeps the first violation. The
@@ -31,11 +32,12 @@ public final class InvariantOracle {
     private final TreeMap<ServerId, ShadowMember> shadows = new TreeMap<>();
     private final ConfigurationHistory configurations;
     private final Invariant.ClusterView cluster;
+    private final LogMatching logMatching = new LogMatching();
     private final List<Invariant> invariants =
             List.of(
                     new ElectionSafety(),
                     new LeaderAppendOnly(),
-                    new LogMatching(),
+                    logMatching,
                     new LeaderCompleteness(),
                     new MonotonicState(),
                     new IndexOrder(),
@@ -72,6 +74,17 @@ public final class InvariantOracle {
     /** Returns how many invariant checks have run. */
     public long checks() {
         return checks;
+    }
+
+    /**
+     * Returns how many events each of I1 to I5, the safety properties of the Raft paper's figure 3,
+     * has examined. Unlike {@link #checks}, it counts only events that could have violated them.
+     */
+    public List<Long> safetyComparisons() {
+        return Stream.of("I1", "I2", "I3", "I4", "I5")
+                .flatMap(id -> invariants.stream().filter(each -> each.id().equals(id)))
+                .map(Invariant::comparisons)
+                .toList();
     }
 
     /** Returns the highest index that any member has committed. */
@@ -215,7 +228,7 @@ public final class InvariantOracle {
             digests[i] = digest;
             ClusterHistory.EntryDigest seen =
                     new ClusterHistory.EntryDigest(terms[i], digest, content);
-            String sentence = LogMatching.checkEntry(history, server, first + i, seen);
+            String sentence = logMatching.checkEntry(history, server, first + i, seen);
             if (sentence != null) {
                 report("I3", sentence);
             }

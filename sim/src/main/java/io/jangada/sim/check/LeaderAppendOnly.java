@@ -13,8 +13,11 @@ final class LeaderAppendOnly extends Invariant {
 
     @Override
     @Nullable String onOutput(ClusterView sight, ShadowMember server, Input input, Output output) {
-        boolean truncates = output instanceof Output.Append append && append.truncates();
-        return truncates && server.leads()
+        if (!(output instanceof Output.Append append) || !server.leads()) {
+            return null;
+        }
+        countComparison();
+        return append.truncates()
                 ? "%s truncated its log while it was the leader: %s".formatted(server, output)
                 : null;
     }

@@ -16,6 +16,7 @@ final class LeaderCompleteness extends Invariant {
         if (now.role() != Standing.LEADER || server.leads(now.currentTerm())) {
             return null;
         }
+        countComparison();
         DigestLog committed = sight.history().committed;
         return server.log.matchesUpTo(committed, committed.last())
                 ? null

@@ -35,10 +35,11 @@ final class LogMatching extends Invariant {
     }
 
     /** Checks that the log which a follower acknowledges is a prefix of its leader's log. */
-    private static @Nullable String checkMatchIndex(
+    private @Nullable String checkMatchIndex(
             ClusterView sight, ShadowMember server, ServerId to, long term, long matchIndex) {
         for (ShadowMember leader : sight.members()) {
             if (leader.id().equals(to) && leader.leads(term)) {
+                countComparison();
                 return leader.log.matchesUpTo(server.log, matchIndex)
                         ? null
                         : "%s acknowledged to %s, leader of term %d, that their logs match up to entry %d, but they differ"
@@ -51,11 +52,12 @@ final class LogMatching extends Invariant {
     /**
      * Checks that {@code seen} has the same digest as every other entry with its index and term.
      */
-    static @Nullable String checkEntry(
+    @Nullable String checkEntry(
             ClusterHistory ledger,
             ShadowMember server,
             long index,
             ClusterHistory.EntryDigest seen) {
+        countComparison();
         return ledger.recordIfAbsent(index, seen).equals(seen)
                 ? null
                 : "%s has an entry %d of term %d that differs from an earlier one with that index and term"

@@ -21,6 +21,7 @@ final class StateMachineSafety extends Invariant {
         if (to <= from) {
             return null;
         }
+        countComparison();
         long both = Math.min(to, committed.last());
         if (!server.log.matchesUpTo(committed, both)) {
             return "%s committed entry %d of term %d, but another member committed one of term %d at that index"

@@ -41,8 +41,14 @@ final class ScriptedCluster {
      * @param instantDisk whether every write is durable as soon as it is issued
      * @param byPosition whether a delivery selects its message by the number of later ones, rather
      *     than by content
+     * @param trace receives every step of every core, unless it is null
      */
-    ScriptedCluster(int count, Settings settings, boolean instantDisk, boolean byPosition) {
+    ScriptedCluster(
+            int count,
+            Settings settings,
+            boolean instantDisk,
+            boolean byPosition,
+            @Nullable FailureTraceRecorder trace) {
         this.instantDisk = instantDisk;
         this.byPosition = byPosition;
         List<ServerId> ids = new ArrayList<>();
@@ -52,7 +58,7 @@ final class ScriptedCluster {
         oracle = new InvariantOracle(ids);
         Members members = Members.of(ids.toArray(ServerId[]::new));
         for (ServerId id : ids) {
-            cores.put(id, new ScriptedServer(id, members, settings, oracle));
+            cores.put(id, new ScriptedServer(id, members, settings, oracle, trace));
             channels.put(id, new TreeMap<>());
             ids.forEach(to -> channel(id, to));
         }

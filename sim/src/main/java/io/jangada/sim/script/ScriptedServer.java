@@ -16,6 +16,8 @@ import io.jangada.raft.Status;
 import io.jangada.sim.check.InvariantOracle;
 import io.jangada.words.RaftTraceFormatter;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ final class ScriptedServer {
     private final Members members;
     private final Settings settings;
     private final InvariantOracle oracle;
+    private final @Nullable FailureTraceRecorder trace;
     private HardState saved = HardState.INITIAL;
     private final PayloadLog durable = new PayloadLog();
     private final PayloadLog log = new PayloadLog();
@@ -79,11 +82,17 @@ final class ScriptedServer {
         }
     }
 
-    ScriptedServer(ServerId id, Members members, Settings settings, InvariantOracle oracle) {
+    ScriptedServer(
+            ServerId id,
+            Members members,
+            Settings settings,
+            InvariantOracle oracle,
+            @Nullable FailureTraceRecorder trace) {
         this.id = id;
         this.members = members;
         this.settings = settings;
         this.oracle = oracle;
+        this.trace = trace;
         this.raft = start(0, id.value());
     }
 
@@ -92,12 +101,23 @@ final class ScriptedServer {
         long suspect = suspectFrom == 0 ? whole.last() + 1 : suspectFrom;
         oracle.recovered(id, saved, whole, suspect);
         Start start = Start.of(id, members, saved, whole, suspect, firstToken);
-        return new Raft(start, settings, (min, ignored) -> min, Probes.NONE);
+        Raft started = new Raft(start, settings, (min, ignored) -> min, Probes.NONE);
+        if (trace != null) {
+            trace.running(id, started);
+        }
+        return started;
     }
 
     List<Output> step(Input input, List<Payload> payloads) {
+        if (trace != null) {
+            trace.stepping(id, 0, raft, input);
+        }
         List<Output> outputs = raft.step(input);
         oracle.stepped(id, raft, input, payloads, outputs);
+        if (trace != null) {
+            trace.stepped(id, raft, input, outputs);
+            trace.checked(oracle);
+        }
         for (Output output : outputs) {
             if (output instanceof Output.SaveHardState(var hardState)) {
                 saves.add(hardState);
@@ -170,6 +190,9 @@ final class ScriptedServer {
         }
         token += TOKEN_STRIDE;
         oracle.crashed(id);
+        if (trace != null) {
+            trace.crashed(id, 0);
+        }
         raft = start(suspectFrom > durable.terms.size() ? 0 : suspectFrom, token);
     }
 

@@ -4,6 +4,8 @@ import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -83,7 +85,12 @@ public record StepScript(
      * ScriptedCluster#ScriptedCluster}.
      */
     ScriptRun run(boolean byPosition) {
-        ScriptedCluster cores = new ScriptedCluster(servers, settings, instantDisk, byPosition);
+        return run(byPosition, null);
+    }
+
+    ScriptRun run(boolean byPosition, @Nullable FailureTraceRecorder trace) {
+        ScriptedCluster cores =
+                new ScriptedCluster(servers, settings, instantDisk, byPosition, trace);
         List<ExecutedStep> executed = new ArrayList<>();
         for (ScriptStep step : steps) {
             if (cores.violation() != null) {

@@ -6,6 +6,7 @@ import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.check.InvariantOracle;
 
 import java.util.List;
 
@@ -25,6 +26,9 @@ public interface Witness {
 
     /** Called after a step, with its outputs. */
     default void stepped(ServerId id, Raft raft, Input input, List<Output> outputs) {}
+
+    /** Called after {@link #stepped}, once the oracle has checked that step. */
+    default void checked(InvariantOracle oracle) {}
 
     /** Called when the process of {@code id} crashes. */
     default void crashed(ServerId id, long now) {}

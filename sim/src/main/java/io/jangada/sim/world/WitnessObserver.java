@@ -38,5 +38,6 @@ final class WitnessObserver<R> implements Observer {
     public void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
         world.witness().stepped(host.id, raft, input, outputs);
         observer.stepped(raft, input, payloads, outputs);
+        world.witness().checked(world.oracle());
     }
 }
