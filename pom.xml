@@ -193,7 +193,7 @@
             <forkedProcessTimeoutInSeconds>${test.seconds.max}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
-        <!-- Copies a module's runtime dependencies for the launcher; server, client, bench, sim and examples enable it. -->
+        <!-- Copies a module's runtime dependencies for the launcher; server, client, playground, bench, sim and examples enable it. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -333,6 +333,7 @@
       <modules>
         <module>examples</module>
         <module>web</module>
+        <module>playground</module>
         <module>server</module>
         <module>bench</module>
         <module>mutants</module>
@@ -416,7 +417,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- `./jangada dist` lists the libraries of the server and the client with this: mvn -Psbom cyclonedx:makeAggregateBom. -->
+    <!-- `./jangada dist` lists the libraries of the packaged programs with this: mvn -Psbom cyclonedx:makeAggregateBom. -->
     <profile>
       <id>sbom</id>
       <build>
@@ -427,7 +428,7 @@
             <version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
-              <excludeArtifactId>embedded,micrometer,examples,bench,sim,mutants,rules</excludeArtifactId>
+              <excludeArtifactId>embedded,micrometer,examples,bench,mutants,rules</excludeArtifactId>
               <includeProvidedScope>false</includeProvidedScope>
               <includeLicenseText>true</includeLicenseText>
               <outputFormat>json</outputFormat>

@@ -23,6 +23,7 @@
     <dependency><groupId>io.jangada</groupId><artifactId>bench</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>micrometer</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>playground</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>rocksdb</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>

@@ -117,6 +117,15 @@ final class ArchitectureTest {
         ArchitectureRules.simulated().check(classes);
     }
 
+    /** A link must give the same run on every machine. */
+    @Test
+    void playgroundRunDependsOnlyOnItsLink() {
+        DescribedPredicate<JavaClass> run =
+                JavaClass.Predicates.resideInAnyPackage(
+                        "io.jangada.playground.cluster", "io.jangada.playground.scene");
+        ArchitectureRules.pure().check(ProjectModule.PLAYGROUND.classes().that(run));
+    }
+
     @Test
     void detectsNondeterminismInSimulator() {
         assertEveryMethodIsReported(ArchitectureRules.simulated(), Impure.class, List.of("future"));

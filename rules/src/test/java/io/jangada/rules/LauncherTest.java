@@ -255,7 +255,7 @@ final class LauncherTest {
                 "endpoint, client, endpoint",
         "version, client, version", "server, server, server", "demo, server, demo",
                 "replay, server, replay",
-        "bench, bench, ''", "example, examples, ''"
+        "bench, bench, ''", "example, examples, ''", "playground, playground, ''"
     })
     void firstArgumentSelectsProgram(String word, String module, String passed) throws Exception {
         sandbox.jdk("jvm/jdk", "25");
@@ -538,7 +538,7 @@ final class LauncherTest {
         assertFails(runPackaged(command), '"' + command + "\" is a development command");
         assertThat(run("help").out()).contains("\n  " + command + " ");
         assertThat(runPackaged("help").out())
-                .contains("\n  demo ", "\n  server ", "JANGADA_JAVA_OPTS")
+                .contains("\n  demo ", "\n  server ", "\n  playground ", "JANGADA_JAVA_OPTS")
                 .doesNotContain("\n  " + command + " ", "JANGADA_JAVA_HOME");
     }
 

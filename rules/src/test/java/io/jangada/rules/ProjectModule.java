@@ -26,6 +26,8 @@ enum ProjectModule {
     MICROMETER,
     EXAMPLES,
     CLIENT,
+    WEB,
+    PLAYGROUND,
     SERVER,
     BENCH,
     SIM;
@@ -35,7 +37,7 @@ enum ProjectModule {
 
     private Set<ProjectModule> directDependencies() {
         return switch (this) {
-            case RAFT, KV, API, TLS -> Set.of();
+            case RAFT, KV, API, TLS, WEB -> Set.of();
             case NODE -> Set.of(RAFT);
             case DATABASE -> Set.of(NODE, KV);
             case ROCKSDB -> Set.of(KV);
@@ -44,7 +46,8 @@ enum ProjectModule {
             case MICROMETER -> Set.of(EMBEDDED);
             case EXAMPLES -> Set.of(TRANSPORT, CLIENT);
             case CLIENT -> Set.of(API, TLS);
-            case SERVER -> Set.of(DATABASE, ROCKSDB, TRANSPORT, API, TLS);
+            case SERVER -> Set.of(DATABASE, ROCKSDB, TRANSPORT, API, TLS, WEB);
+            case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);
         };

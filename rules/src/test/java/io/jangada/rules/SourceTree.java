@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Lists the text files of the repository, without build output and editor files. */
+/** Lists the text files of the repository, without build output, libraries and editor files. */
 final class SourceTree {
     private static final Set<String> SKIPPED_DIRECTORIES =
-            Set.of("target", ".git", ".jangada", ".idea", ".vscode", ".settings");
+            Set.of("target", "node_modules", ".git", ".jangada", ".idea", ".vscode", ".settings");
     private static final Pattern TEXT =
             Pattern.compile(".*\\.(java|md|xml|txt|proto|properties|sh)|(.*/)?(check|jangada|run)");
 

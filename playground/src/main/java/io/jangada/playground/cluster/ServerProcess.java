@@ -1,0 +1,341 @@
+package io.jangada.playground.cluster;
+
+import io.jangada.node.storage.Payload;
+import io.jangada.playground.timeline.Event.Tone;
+import io.jangada.playground.timeline.LogView;
+import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.ServerView;
+import io.jangada.raft.Entries;
+import io.jangada.raft.Input;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.Probes;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Refusal;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Sizes;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Start;
+import io.jangada.raft.Timeouts;
+import io.jangada.sim.check.InvariantOracle;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * A running server: the shipped Raft core, and a small driver that carries out its outputs on the
+ * simulated disk and network. The simulator's oracle checks every step.
+ */
+final class ServerProcess {
+    private static final long TICK_MICROS = 5_000;
+
+    private final ServerId id;
+    private final String name;
+    private final SimulatedDisk disk;
+    private final Environment environment;
+    private final Raft raft;
+    private final Register register;
+    private @Nullable SnapshotDownload download;
+    private long lastTickAt = -1;
+    private long lastTicket;
+
+    ServerProcess(
+            ServerId id,
+            SimulatedDisk disk,
+            Environment environment,
+            Timeouts timeouts,
+            long firstReadToken) {
+        this.id = id;
+        this.name = Names.of(id);
+        this.disk = disk;
+        this.environment = environment;
+        this.register = new Register(name, environment);
+        StoredState stored = disk.written();
+        Entries log = stored.retainedEntries();
+        long prevTerm = stored.snapshot().lastIncludedTerm();
+        environment.oracle.recovered(id, stored.hardState(), prevTerm, log, log.last() + 1);
+        Start start =
+                new Start(
+                        id,
+                        stored.snapshot(),
+                        stored.hardState(),
+                        prevTerm,
+                        log,
+                        log.last() + 1,
+                        firstReadToken);
+        this.raft = new Raft(start, environment.coreSettings, timeouts, Probes.NONE);
+        environment.narrator.reset(raft);
+    }
+
+    Raft raft() {
+        return raft;
+    }
+
+    long nextEventAt() {
+        return Math.min(disk.nextCompletionAt(), nextTickAt());
+    }
+
+    private long nextTickAt() {
+        long periodic = (lastTickAt / TICK_MICROS + 1) * TICK_MICROS;
+        long election = electionAt();
+        return election < 0 ? periodic : Math.clamp(election, lastTickAt + 1, periodic);
+    }
+
+    private long electionAt() {
+        long left = raft.untilElection(lastTickAt * 1_000);
+        return left == Long.MAX_VALUE ? -1 : lastTickAt + Math.ceilDiv(left, 1_000);
+    }
+
+    /** Fires the timers and completes the writes that are due. */
+    void advance() {
+        if (nextTickAt() <= environment.nowMicros) {
+            tick();
+        }
+        completeWrites(environment.nowMicros);
+    }
+
+    private void completeWrites(long upTo) {
+        for (Input done = disk.pollCompletion(upTo);
+                done != null;
+                done = disk.pollCompletion(upTo)) {
+            step(done);
+            if (done instanceof Input.SnapshotTaken(long index)) {
+                step(new Input.Compact(index));
+            }
+        }
+    }
+
+    /** Tells the core the time, unless it knows it. */
+    void tick() {
+        if (lastTickAt < environment.nowMicros) {
+            lastTickAt = environment.nowMicros;
+            stepCore(new Input.Tick(lastTickAt * 1_000), List.of());
+        }
+    }
+
+    void timeOut() {
+        step(new Input.ElectionElapsed());
+    }
+
+    void write(long value) {
+        Payload command = LogEntry.command(value);
+        register.awaitWrite(value);
+        step(
+                new Input.Propose(++lastTicket, Sizes.of(command.size())),
+                List.of(new LogEntry(0, command)));
+    }
+
+    void read() {
+        register.awaitRead(++lastTicket, Long.MAX_VALUE);
+        step(new Input.Read(lastTicket));
+    }
+
+    void transferTo(ServerId successor) {
+        step(new Input.Transfer(++lastTicket, successor));
+    }
+
+    void changeMembers(Members next) {
+        step(new Input.ChangeMembers(++lastTicket, raft.members(), next));
+    }
+
+    void takeSnapshot() {
+        long index = register.appliedIndex();
+        StoredState stored = disk.written();
+        if (index <= stored.snapshot().lastIncludedIndex()) {
+            environment.log(
+                    Tone.WARNING, name + " has applied nothing that a new snapshot could cover.");
+        } else if (raft.members(index).voters().isEmpty()) {
+            environment.log(
+                    Tone.WARNING,
+                    name + " cannot take a snapshot before it has applied a configuration.");
+        } else {
+            Snapshot snapshot = new Snapshot(index, raft.term(index), raft.members(index));
+            environment.log(Tone.ACTION, name + " takes a snapshot up to entry " + index + ".");
+            disk.write(
+                    environment.nowMicros,
+                    stored.withSnapshot(snapshot, stored.log()),
+                    new Input.SnapshotTaken(index));
+        }
+    }
+
+    void preload(ServerId sender, long term, StoredState sent) {
+        Message append = new Message.AppendEntries(term, 0, 0, 0, sent.retainedEntries());
+        step(new Input.Receive(sender, append), sent.log());
+        completeWrites(Long.MAX_VALUE);
+    }
+
+    /** Handles a message. As in the product, snapshot chunks bypass the core. */
+    void receive(Envelope envelope) {
+        switch (envelope.message()) {
+            case Message.FetchSnapshot request -> sendChunk(envelope.from(), request);
+            case Message.SnapshotChunk chunk -> onChunk(chunk, envelope.content);
+            default ->
+                    step(new Input.Receive(envelope.from(), envelope.message()), envelope.content);
+        }
+    }
+
+    private void sendChunk(ServerId to, Message.FetchSnapshot request) {
+        long index = request.lastIncludedIndex();
+        boolean available = raft.status().snapshotIndex() == index;
+        Sizes sizes = available ? Sizes.of(SnapshotDownload.CHUNK_BYTES) : Sizes.NONE;
+        send(
+                to,
+                new Message.SnapshotChunk(
+                        raft.durableTerm(),
+                        index,
+                        request.lastIncludedTerm(),
+                        request.offset(),
+                        sizes),
+                available ? disk.written().slice(1, index) : List.of());
+    }
+
+    private void onSnapshotOffer(ServerId source, Snapshot snapshot) {
+        SnapshotDownload current = download;
+        if (current == null || !current.snapshot().equals(snapshot)) {
+            environment.log(
+                    Tone.INFO,
+                    name + " starts to download the snapshot of " + Names.of(source) + ".");
+            requestChunk(source, snapshot, 0);
+        } else if (current.isOverdue(environment.nowMicros)) {
+            requestChunk(source, snapshot, current.chunks());
+        }
+    }
+
+    private void requestChunk(ServerId source, Snapshot snapshot, int chunks) {
+        download = new SnapshotDownload(source, snapshot, chunks, environment.nowMicros);
+        send(source, download.request(raft.durableTerm()), List.of());
+    }
+
+    private void onChunk(Message.SnapshotChunk chunk, List<LogEntry> content) {
+        SnapshotDownload current = download;
+        if (current == null || !current.awaits(chunk)) {
+            return;
+        }
+        download = null;
+        if (chunk.sizes().count() == 0) {
+            return;
+        }
+        if (current.chunks() + 1 < SnapshotDownload.CHUNKS) {
+            requestChunk(current.source(), current.snapshot(), current.chunks() + 1);
+        } else {
+            step(new Input.SnapshotReceived(current.snapshot()), content);
+        }
+    }
+
+    private void step(Input input) {
+        step(input, List.of());
+    }
+
+    private void step(Input input, List<LogEntry> content) {
+        tick();
+        environment.changed = true;
+        stepCore(input, content);
+    }
+
+    private void stepCore(Input input, List<LogEntry> content) {
+        List<Payload> payloads = content.stream().map(LogEntry::payload).toList();
+        List<Output> outputs = raft.step(input);
+        environment.oracle.stepped(id, raft, input, payloads, outputs);
+        environment.narrator.observe(environment.nowMicros, raft);
+        for (Output output : outputs) {
+            environment.changed = true;
+            carryOut(output, input, content, payloads);
+        }
+        long applied = register.appliedIndex();
+        register.apply(disk.written(), raft.status().commitIndex());
+        if (register.appliedIndex() > applied) {
+            stepCore(new Input.Applied(register.appliedIndex()), List.of());
+        }
+    }
+
+    private void carryOut(
+            Output output, Input input, List<LogEntry> content, List<Payload> payloads) {
+        long now = environment.nowMicros;
+        StoredState stored = disk.written();
+        switch (output) {
+            case Output.SaveHardState(var hardState) ->
+                    disk.write(
+                            now,
+                            stored.withHardState(hardState),
+                            new Input.HardStatePersisted(hardState));
+            case Output.Append append -> {
+                List<Payload> appended = InvariantOracle.appendedPayloads(append, input, payloads);
+                disk.write(
+                        now,
+                        stored.withEntries(append.entries(), appended),
+                        new Input.LogPersisted(append.write()));
+            }
+            case Output.Restore(long write, var snapshot) ->
+                    disk.write(
+                            now,
+                            stored.withSnapshot(snapshot, content),
+                            new Input.LogPersisted(write));
+            case Output.Send(var to, Message.AppendEntries append) ->
+                    send(
+                            to,
+                            append,
+                            stored.slice(append.entries().first(), append.entries().last()));
+            case Output.Send(var to, Message.Forward forward) -> send(to, forward, content);
+            case Output.Send(var to, var message) -> send(to, message, List.of());
+            case Output.FetchSnapshot(var source, var snapshot) ->
+                    onSnapshotOffer(source, snapshot);
+            case Output.ReadReady(long ticket, long readIndex) ->
+                    register.awaitRead(ticket, readIndex);
+            case Output.Refuse(long ticket, var why) -> {
+                String request = register.cancelRead(ticket) ? "read" : "request";
+                environment.log(
+                        Tone.WARNING, name + " refuses the " + request + ": " + explain(why) + ".");
+            }
+            case Output.ChangeEnded(_, boolean done) ->
+                    environment.log(
+                            done ? Tone.SUCCESS : Tone.WARNING,
+                            done
+                                    ? "The membership change is committed."
+                                    : name + " lost the leadership during the membership change.");
+            case Output.TransferEnded(_, boolean done) -> {
+                if (!done) {
+                    environment.log(Tone.WARNING, name + " gives up the leadership transfer.");
+                }
+            }
+            case Output.Commit _, Output.Changed _, Output.Reconfigured _ -> {}
+        }
+    }
+
+    private static String explain(Refusal why) {
+        return switch (why) {
+            case NO_LEADER -> "it knows no leader";
+            case LEADER_CHANGED -> "the leader changed before the answer";
+            case TRANSFERRING -> "it is handing over the leadership";
+            case BUSY -> "too many requests are waiting";
+            case BAD_TRANSFEREE -> "only another voter can take over";
+            case NOT_LEADER -> "it is not the leader";
+            case CHANGE_UNDER_WAY -> "its latest configuration or its no-op is not committed yet";
+            case CONFIGURATION_CHANGED -> "another change came first";
+            case BAD_CONFIGURATION -> "that configuration is not valid";
+            case NOT_CAUGHT_UP -> "a new voter must first catch up as a learner";
+        };
+    }
+
+    private void send(ServerId to, Message message, List<LogEntry> content) {
+        environment.network.send(environment.nowMicros, id, to, message, content);
+    }
+
+    ServerView view() {
+        String progress =
+                download == null
+                        ? ""
+                        : download.chunks() + " of " + SnapshotDownload.CHUNKS + " chunks";
+        return ServerView.of(
+                raft,
+                electionAt(),
+                LogView.of(raft, index -> disk.written().entry(index).label()),
+                new ServerView.DriverState(
+                        register.value(),
+                        disk.isSlow(),
+                        disk.isSyncing(),
+                        register.pendingReads(),
+                        progress));
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * A cluster of real Raft cores on a simulated network and simulated disks. It is deterministic, and
+ * one thread owns each instance.
+ */
+@NullMarked
+package io.jangada.playground.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,175 @@
+package io.jangada.playground.file;
+
+import static io.jangada.playground.file.StepFile.STEP;
+
+import io.jangada.playground.timeline.Event;
+import io.jangada.playground.timeline.Frame;
+import io.jangada.playground.timeline.LogView;
+import io.jangada.playground.timeline.MessageView;
+import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.Narrator;
+import io.jangada.playground.timeline.ServerView;
+import io.jangada.playground.timeline.TimelineBuilder;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Codec;
+import io.jangada.raft.Input;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.Message;
+import io.jangada.raft.Probes;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.sim.script.FailureTrace;
+import io.jangada.sim.script.FailureTrace.Kind;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Walks a saved failure once, decodes its states, and pairs each delivery with its sending. */
+final class FailureReplay {
+    private static final int SERVERS_MAX = 16;
+
+    private record Route(ServerId from, ServerId to, Message message) {}
+
+    private record Sending(long id, long at) {}
+
+    private final FailureTrace trace;
+    private final TimelineBuilder timeline;
+    private final Narrator narrator;
+    private final Map<ServerId, ServerView> servers = new TreeMap<>();
+    private final Map<Route, ArrayDeque<Sending>> undelivered = new LinkedHashMap<>();
+    private long lastId;
+
+    FailureReplay(FailureTrace trace, TimelineBuilder timeline) {
+        this.trace = trace;
+        this.timeline = timeline;
+        this.narrator = new Narrator(timeline, true);
+    }
+
+    void run() {
+        try {
+            trace.initial().forEach(step -> updateServer(0, step));
+            for (int i = 0; i < trace.steps().size(); i++) {
+                replay(i * STEP, trace.steps().get(i), i == trace.steps().size() - 1);
+            }
+        } catch (Malformed malformed) {
+            throw new IllegalArgumentException("an input or a message is malformed", malformed);
+        }
+        undelivered.forEach((route, sendings) ->
+                sendings.forEach(
+                        sent -> show(route, sent, sent.at + 2 * STEP, sent.at + STEP / 2)));
+    }
+
+    private void replay(long at, FailureTrace.Step step, boolean last) throws Malformed {
+        ServerId id = new ServerId(step.server());
+        String text =
+                switch (step.kind()) {
+                    case START -> "The process starts";
+                    case CRASH -> "The process stops";
+                    case INPUT -> receive(at, id, Codec.decodeInput(bytes(step.input())));
+                };
+        if (step.kind() != Kind.INPUT) {
+            timeline.add(
+                    new Event(
+                            at,
+                            Event.Tone.ACTION,
+                            Names.of(id) + (step.kind() == Kind.START ? " starts." : " stops.")));
+        }
+        List<String> outputs = new ArrayList<>(List.copyOf(step.outputs()));
+        for (FailureTrace.Sent sent : step.sent()) {
+            Route route =
+                    new Route(
+                            id,
+                            new ServerId(sent.to()),
+                            Codec.decodeMessage(bytes(sent.message()), 1 << 16));
+            undelivered
+                    .computeIfAbsent(route, _ -> new ArrayDeque<>())
+                    .add(new Sending(++lastId, at));
+            outputs.add(InputText.sent(route.to, route.message));
+        }
+        if (!updateServer(at, step) && step.kind() == Kind.INPUT) {
+            outputs.add("the core threw, or its state is invalid; the previous state is shown");
+        }
+        if (timeline.contains(at)) {
+            timeline.add(
+                    new Frame(
+                            at,
+                            step.nanos() / 1_000,
+                            List.copyOf(servers.values()),
+                            List.of(),
+                            List.copyOf(step.comparisons()),
+                            last ? trace.violation() : null,
+                            new Frame.Step(Names.of(id), text, outputs)));
+        }
+    }
+
+    private String receive(long at, ServerId id, Input input) {
+        if (input instanceof Input.Receive(var from, var message)) {
+            Route route = new Route(from, id, message);
+            Sending sent = undelivered.computeIfAbsent(route, _ -> new ArrayDeque<>()).pollLast();
+            // A duplicate, or a message from before the first step, has no sending left.
+            show(route, sent == null ? new Sending(++lastId, at - STEP + 1) : sent, at, null);
+        }
+        return InputText.of(input);
+    }
+
+    /** Returns false if the step has no usable state. */
+    private boolean updateServer(long at, FailureTrace.Step step) {
+        Raft raft;
+        try {
+            raft = Raft.decode(bytes(step.state()), trace.settings(), (min, _) -> min, Probes.NONE);
+        } catch (Malformed _) {
+            return false;
+        }
+        ServerId id = raft.status().self();
+        if (step.kind() == Kind.INPUT) {
+            narrator.observe(at, raft);
+        } else {
+            narrator.reset(raft);
+        }
+        long electionAt =
+                step.untilElectionNanos() < 0
+                        ? -1
+                        : (step.nanos() + step.untilElectionNanos()) / 1_000;
+        servers.put(
+                id,
+                step.kind() == Kind.CRASH
+                        ? ServerView.down(
+                                id,
+                                ServerView.Condition.STOPPED,
+                                raft.status().currentTerm(),
+                                raft.votedFor(),
+                                raft.members(),
+                                LogView.of(raft),
+                                null)
+                        : ServerView.of(raft, electionAt, LogView.of(raft), null));
+        if (servers.size() > SERVERS_MAX) {
+            throw new IllegalArgumentException("a failure has at most " + SERVERS_MAX + " servers");
+        }
+        return true;
+    }
+
+    private void show(Route route, Sending sent, long arrivesAt, @Nullable Long lostAt) {
+        if (timeline.overlaps(sent.at, arrivesAt)) {
+            timeline.add(
+                    MessageView.of(
+                            sent.id,
+                            route.from,
+                            route.to,
+                            route.message,
+                            sent.at,
+                            arrivesAt,
+                            lostAt));
+        }
+    }
+
+    private static Bytes bytes(String base64) {
+        return Bytes.owned(Base64.getDecoder().decode(base64));
+    }
+}

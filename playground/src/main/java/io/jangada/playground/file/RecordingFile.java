@@ -1,0 +1,63 @@
+package io.jangada.playground.file;
+
+import io.jangada.node.Recording;
+import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.TimelineBuilder;
+import io.jangada.raft.Bytes;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A member's flight recording. Each window replays it on the shipped core. */
+record RecordingFile(Recording.Found recording, Summary summary) implements StepFile {
+    private static final int NOTES_MAX = 5;
+
+    static RecordingFile parse(byte[] content) throws UnusableFileException {
+        return switch (Recording.read(Bytes.owned(content))) {
+            case Recording.Unusable(String reason) ->
+                    throw new UnusableFileException(
+                            "it is neither a simulator failure nor a flight recording ("
+                                    + reason
+                                    + ")");
+            case Recording.Found found -> of(found);
+        };
+    }
+
+    private static RecordingFile of(Recording.Found found) throws UnusableFileException {
+        long timeoutMax = 0;
+        for (Recording.Half half : found.halves()) {
+            timeoutMax = StepFiles.electionTimeoutMaxMicros(half.settings());
+        }
+        RecordingReplay replay = RecordingReplay.run(found, new TimelineBuilder(0, 0));
+        if (replay.steps() == 0) {
+            throw new UnusableFileException("the recording has no initial state to replay from");
+        }
+        List<String> notes = new ArrayList<>();
+        notes.add(
+                "The shipped core replays this member's inputs, without the clock ticks that had no"
+                        + " effect. Its peers are shown as far as it knew them.");
+        found.damages().stream()
+                .limit(NOTES_MAX)
+                .forEach(damage -> notes.add("The file is corrupt at " + damage + "."));
+        replay.differences().stream()
+                .limit(NOTES_MAX)
+                .forEach(what ->
+                        notes.add("The replay differs from the recording at " + what + "."));
+        String title = "Member " + found.halves().getLast().self();
+        return new RecordingFile(
+                found,
+                new Summary(
+                        "recording",
+                        title,
+                        List.copyOf(notes),
+                        (replay.steps() - 1) * STEP,
+                        timeoutMax));
+    }
+
+    @Override
+    public Timeline window(long from) {
+        TimelineBuilder timeline = new TimelineBuilder(from, from + WINDOW);
+        RecordingReplay.run(recording, timeline);
+        return timeline.build();
+    }
+}

@@ -1,0 +1,13 @@
+package io.jangada.playground.timeline;
+
+/** One sentence of the event log. */
+public record Event(long at, Tone tone, String text) {
+    /** How the page marks an event. */
+    public enum Tone {
+        INFO,
+        SUCCESS,
+        WARNING,
+        /** The user or a scene did something. */
+        ACTION
+    }
+}
