@@ -1,0 +1,117 @@
+import { expect } from '@playwright/test';
+import { button, expectAccessible, idle, startPlayground, test } from './fixtures.js';
+
+async function openScene(page, url, scene) {
+  await page.goto(url);
+  await page.getByRole('combobox', { name: 'Scene' }).selectOption(scene);
+  await expect(page.getByRole('region', { name: 'Guide' })).toContainText('step 1 of');
+}
+
+const events = (page) => page.getByRole('list', { name: 'Events' });
+const realTime = (page) => page.getByLabel('Speed').selectOption('1');
+
+for (const [scene, steps, ending, leader] of [
+  ['split-vote', 6, 'S2 wins term 2', 'S2, leader, term 2'],
+  ['figure-7', 5, 'All logs are equal', 'S1, leader, term 8'],
+  ['figure-8', 5, 'The entry is overwritten', 'S5, leader, term 5'],
+  ['figure-8-committed', 6, 'The entry survives', 'S2, leader, term 5'],
+  ['no-op', 5, 'The read sees the write', 'S2, leader, term 2'],
+  ['add-server', 6, 'The change is complete', 'S1, leader, term 1'],
+  ['pre-vote', 3, 'It returns without an election', 'S1, leader, term 1'],
+  ['power-loss', 3, 'The leader repairs the log', 'S1, leader, term 1'],
+  ['snapshot', 3, 'The snapshot replaces the log', 'S1, leader, term 1'],
+]) {
+  test(`plays the scene ${scene}`, async ({ page, playground }) => {
+    await openScene(page, playground.url, scene);
+    await realTime(page);
+    const guide = page.getByRole('region', { name: 'Guide' });
+    for (let step = 2; step <= steps; step++) {
+      await button(page, 'Next').click();
+      await expect(guide).toContainText(`step ${step} of ${steps}`);
+    }
+    await expect(guide).toContainText(ending);
+    await expect(button(page, leader)).toBeVisible();
+    await button(page, 'Back').click();
+    await expect(guide).toContainText(`step ${steps - 1} of`);
+  });
+}
+
+test('elects a new leader, reproduces the run from its link, and forks it', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'pre-vote');
+  await button(page, 'Heal').click();
+  await button(page, 'Stop').click();
+  await expect(button(page, 'S1, stopped, term 1')).toBeVisible();
+  await realTime(page);
+  await button(page, 'Play').click();
+  await expect(page.getByRole('button', { name: /^S[2-5], leader/ })).toBeVisible();
+  await button(page, 'Copy link').click();
+  await expect(page.getByRole('group', { name: 'Election Safety' })).toContainText('2 checks');
+  await idle(page);
+  const [link, board] = [page.url(), await page.locator('.board').innerText()];
+  await page.goto('about:blank');
+  await page.goto(link);
+  await expect.poll(() => page.locator('.board').innerText()).toBe(board);
+
+  await page.getByRole('slider').fill('250');
+  await expect(button(page, 'S1, leader, term 1')).toBeVisible();
+  await button(page, 'Write').click();
+  await expect(page.getByRole('slider')).toHaveAttribute('max', '250');
+  await realTime(page);
+  await button(page, 'Play').click();
+  await expect(events(page)).toContainText('x=1 is written');
+  await expect(events(page)).not.toContainText('stops');
+
+  await page.goto(link.slice(0, -12));
+  await expect(page.getByRole('alert')).toContainText('damaged or incomplete');
+});
+
+test('inspects and drops a message', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'no-op');
+  const message = button(page, 'AppendEntries from S1 to S3');
+  await message.click();
+  await expect(page.getByRole('region', { name: 'Selection' })).toContainText(/leaderCommit\s*2/);
+  await button(page, 'Drop message').click();
+  await expect(message).toHaveCount(0);
+  await expect(events(page)).toContainText('The AppendEntries from S1 to S3 is dropped.');
+});
+
+test('works by keyboard', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'no-op');
+  await button(page, 'S3, follower, term 1').press('Enter');
+  for (const key of ['s', 'm', 'd', 'ArrowRight']) {
+    await page.keyboard.press(key);
+    await idle(page);
+  }
+  await expect(events(page)).toContainText(/is dropped[^]*The process of S3 stops/);
+  await expect(page.locator('.clock')).not.toHaveText('289.6 ms');
+  await button(page, 'Partition…').press('Enter');
+  await page.keyboard.press('Space');
+  await expectAccessible(page);
+  await button(page, 'Partition').press('Enter');
+  await expect(events(page)).toContainText('separates S1 from S2, S3, S4, S5');
+});
+
+test('reports a lost connection and carries on after a restart', async ({ page }) => {
+  let playground = await startPlayground(0);
+  try {
+    await openScene(page, playground.url, 'pre-vote');
+    await playground.stop();
+    await button(page, 'Write').click();
+    await expect(page.getByRole('alert')).toContainText('does not answer');
+    playground = await startPlayground(playground.port);
+    await button(page, 'Write').click();
+    await expect(events(page)).toContainText('write x=1');
+    await expect(page.getByRole('alert')).toHaveCount(0);
+  } finally {
+    await playground.stop();
+  }
+});
+
+for (const [colorScheme, width, scene] of [['light', 1440, 'figure-7'], ['dark', 390, 'power-loss']]) {
+  test(`is accessible in ${colorScheme} at ${width} pixels`, async ({ page, playground }) => {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 900 });
+    await openScene(page, playground.url, scene);
+    await expectAccessible(page);
+  });
+}
