@@ -31,8 +31,14 @@ import java.util.zip.ZipFile;
  * the package, adds the Java runtime, and fails if a jar is unknown or lacks a licence text.
  */
 final class Inventory {
+    /** A WebJar has the files of its npm package in a folder with the name and the version. */
+    private static final String WEBJAR_FOLDER = "resources/webjars/[\\w-]+/\\d[\\w.-]*/";
+
     private static final Pattern LEGAL_FILE =
-            Pattern.compile("(?i)META-INF/[\\w/-]*(licen[sc]e|notice)[\\w/-]*(\\.\\w[\\w-]*)*");
+            Pattern.compile(
+                    "(?i)META-INF/(?:"
+                            + WEBJAR_FOLDER
+                            + ")?[\\w/-]*(licen[sc]e|notice)[\\w/-]*(\\.\\w[\\w-]*)*");
 
     /** The standard texts of these licences have a blank where the copyright notice belongs. */
     private static final Pattern NEEDS_COPYRIGHT = Pattern.compile("MIT|ISC|BSD-.*");
@@ -240,7 +246,10 @@ final class Inventory {
                 if (!entry.isDirectory()
                         && !name.endsWith(".class")
                         && LEGAL_FILE.matcher(name).matches()) {
-                    Path file = folder.resolve(name.substring("META-INF/".length()));
+                    Path file =
+                            folder.resolve(
+                                    name.replaceFirst(
+                                            "(?i)META-INF/(?:" + WEBJAR_FOLDER + ")?", ""));
                     Files.createDirectories(file.getParent());
                     try (InputStream content = zip.getInputStream(entry)) {
                         Files.copy(content, file);
