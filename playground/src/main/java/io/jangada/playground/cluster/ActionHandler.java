@@ -159,6 +159,7 @@ final class ActionHandler {
         if (leader.raft().members().learners().contains(id)) {
             SimulatedServer added = new SimulatedServer(id, Members.NONE, environment);
             servers.add(added);
+            environment.network.placeBeside(id, leader.raft().status().self());
             added.start();
         }
     }

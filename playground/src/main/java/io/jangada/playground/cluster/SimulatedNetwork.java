@@ -115,6 +115,13 @@ final class SimulatedNetwork {
         cut[(int) other.value()][(int) one.value()] = isCut;
     }
 
+    /** Puts a new server on the same side of every partition as {@code neighbour}. */
+    void placeBeside(ServerId added, ServerId neighbour) {
+        for (int other = 1; other <= SERVERS_MAX; other++) {
+            setCut(added, new ServerId(other), cut[(int) neighbour.value()][other]);
+        }
+    }
+
     List<List<String>> cutLinks() {
         List<List<String>> links = new ArrayList<>();
         for (int one = 1; one <= SERVERS_MAX; one++) {

@@ -115,6 +115,18 @@ final class RunTest {
     }
 
     @Test
+    void newServerDoesNotBridgeAPartition() {
+        Run run =
+                new Run(
+                        Scenes.byId("pre-vote"),
+                        SETTINGS,
+                        List.of(new Action(300_000, Action.Type.ADD_LEARNER, 0)));
+        assertThat(Moment.of(run, 300_000).frame().cutLinks())
+                .contains(List.of("S4", "S6"))
+                .hasSize(5);
+    }
+
+    @Test
     void oracleCountsItsChecks() {
         assertThat(Moment.of(new Run(null, SETTINGS, List.of()), 0).frame().comparisons())
                 .containsExactly(0L, 0L, 0L, 0L, 0L);
