@@ -81,7 +81,7 @@ function serverActions(player, frame, server) {
   const running = server.condition === 'RUNNING';
   const follows = running && server.role !== 'LEADER';
   const member = membership(server, frame);
-  const isolated = frame.cutLinks.some((link) => link.includes(server.name));
+  const isolated = frame.cutLinks.filter((link) => link.includes(server.name)).length === Math.max(1, frame.servers.length - 1);
   /** @type {(label: string, type: string, enabled: boolean, target?: number) => unknown} */
   const button = (label, type, enabled, target = Number(server.id)) =>
     html`<button class="small" aria-disabled=${!enabled} @click=${() => enabled && player.act(type, target)}>${label}</button>`;

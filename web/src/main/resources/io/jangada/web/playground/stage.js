@@ -27,7 +27,8 @@ const onActivation = (select) => (event) => {
 export function stage(player, frame) {
   const points = new Map(frame.servers.map((server, i) => {
     const angle = (2 * Math.PI * i) / frame.servers.length;
-    return [server.name, { x: CENTRE.x + RING_RADIUS * Math.sin(angle), y: CENTRE.y - RING_RADIUS * Math.cos(angle) }];
+    const radius = frame.servers.length === 1 ? 0 : RING_RADIUS;
+    return [server.name, { x: CENTRE.x + radius * Math.sin(angle), y: CENTRE.y - radius * Math.cos(angle) }];
   }));
   const pointOf = (/** @type {string} */ name) => points.get(name) ?? CENTRE;
   const links = frame.servers.flatMap((a, i) => frame.servers.slice(i + 1).map((b) => {
