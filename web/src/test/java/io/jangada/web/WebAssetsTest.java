@@ -48,7 +48,7 @@ class WebAssetsTest {
                 "shared",
                 "shared/",
                 "shared/missing.js",
-                "shared/../shared/theme.css",
+                "shared/../playground/main.js",
                 "shared//theme.css",
                 "/shared/theme.css",
                 "playground/index.html",
