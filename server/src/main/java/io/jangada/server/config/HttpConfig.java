@@ -13,6 +13,7 @@ import java.util.TreeSet;
  * @param urls separate listen URLs for HTTP; empty if it shares the URLs of gRPC
  * @param gatewayEnabled whether the JSON gateway is served
  * @param consoleEnabled whether the web console is served
+ * @param consoleCertificateLogin whether the console accepts a client certificate as a login
  * @param allowedOrigins the origins of {@code --cors}; {@code *} allows all
  * @param allowedHosts the host names of {@code --host-whitelist}; {@code *} allows all
  */
@@ -20,6 +21,7 @@ public record HttpConfig(
         List<MemberUrl> urls,
         boolean gatewayEnabled,
         boolean consoleEnabled,
+        boolean consoleCertificateLogin,
         Set<String> allowedOrigins,
         Set<String> allowedHosts) {
     static HttpConfig of(Flags flags) throws StartupException {
@@ -35,6 +37,7 @@ public record HttpConfig(
                 ServerConfig.urls(flags, "listen-client-http-urls"),
                 flags.isEnabled("enable-grpc-gateway", true),
                 flags.isEnabled("enable-console", true),
+                flags.isEnabled("console-cert-login", false),
                 origins,
                 names(flags, "host-whitelist"));
     }

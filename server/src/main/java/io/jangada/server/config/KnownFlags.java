@@ -299,6 +299,13 @@ public final class KnownFlags {
                                             + " --enable-grpc-gateway it shows only the cluster"
                                             + " view."),
                             new Flag(
+                                    "console-cert-login",
+                                    SWITCH,
+                                    "false",
+                                    "With --client-cert-auth or --secure, let the console accept a"
+                                        + " client certificate as a login. Unsafe behind a proxy"
+                                        + " that presents its own certificate. Not in etcd."),
+                            new Flag(
                                     "cors",
                                     "ORIGINS",
                                     "*",

@@ -44,12 +44,14 @@ public final class ConsoleApi {
      *
      * @param gatewayEnabled whether the member serves its API as JSON. If not, the console only
      *     shows the cluster view, because the operator has chosen to keep the data off plain HTTP
+     * @param certificateLogin whether a client certificate identifies the user, as a token does
      */
     public static ConsoleRoutes routes(
             ClusterStateReader.Sources sources,
             Services services,
             JsonGateway gateway,
-            boolean gatewayEnabled) {
+            boolean gatewayEnabled,
+            boolean certificateLogin) {
         Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
         ClusterStateReader state = new ClusterStateReader(sources, services, gatewayEnabled);
         methods.put(
@@ -66,7 +68,7 @@ public final class ConsoleApi {
                         Objects.requireNonNull(gateway.methodAt("/v3/" + call), call));
             }
         }
-        return new ConsoleRoutes(gateway.withCertificateUsers(methods));
+        return new ConsoleRoutes(gateway.forPaths(methods, certificateLogin));
     }
 
     /**

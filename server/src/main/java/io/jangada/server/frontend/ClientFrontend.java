@@ -68,7 +68,11 @@ public final class ClientFrontend implements AutoCloseable {
         RouteHandler console =
                 config.http().consoleEnabled()
                         ? ConsoleApi.routes(
-                                consoleSources, services, gateway, config.http().gatewayEnabled())
+                                consoleSources,
+                                services,
+                                gateway,
+                                config.http().gatewayEnabled(),
+                                config.http().consoleCertificateLogin())
                         : null;
         Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints, console);
         List<MemberUrl> httpUrls = config.http().urls();

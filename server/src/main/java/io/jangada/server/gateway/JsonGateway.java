@@ -69,14 +69,19 @@ public final class JsonGateway implements RouteHandler {
     }
 
     /**
-     * Returns a handler that serves other paths as JSON. Unlike the gateway, it accepts a client
-     * certificate in the place of a token, as gRPC does. Browsers present their certificate for any
-     * page, so the caller must keep cross-origin requests away from it.
+     * Returns a handler that serves other paths as JSON.
+     *
+     * @param certificateLogin whether it accepts a client certificate in the place of a token, as
+     *     gRPC does and the gateway does not. Browsers present their certificate for any page, so
+     *     the caller must then keep cross-origin requests away from the handler
      */
-    public RouteHandler withCertificateUsers(Map<String, ServerMethodDefinition<?, ?>> byPath) {
+    public RouteHandler forPaths(
+            Map<String, ServerMethodDefinition<?, ?>> byPath, boolean certificateLogin) {
         return (exchange, target) -> {
             Metadata metadata = metadata(exchange);
-            metadata.discardAll(CallContext.GATEWAY_MARKER);
+            if (certificateLogin) {
+                metadata.discardAll(CallContext.GATEWAY_MARKER);
+            }
             serve(exchange, byPath.get(target.path()), metadata);
         };
     }

@@ -35,6 +35,13 @@ function signOut() {
   location.reload();
 }
 
+/** A page cannot tell whether the browser has presented a certificate, so every page with TLS has this hint. */
+export function certificateHint() {
+  return location.protocol === 'https:'
+    ? html`<p class="remark">A client certificate signs you in only if the member runs with <code>--console-cert-login</code>.</p>`
+    : nothing;
+}
+
 export function loginView() {
   return html`<form class="card login stack" @submit=${onSubmit(signIn)}>
     <h1>Sign in</h1>
@@ -45,6 +52,7 @@ export function loginView() {
     <label class="field">Password <input name="password" type="password" autocomplete="current-password" required></label>
     ${errorNotice('Cannot sign in', error)}
     <button class="primary" aria-disabled=${busy}>Sign in</button>
+    ${certificateHint()}
   </form>`;
 }
 
