@@ -151,8 +151,34 @@ final class ConsoleTest {
     }
 
     @Test
-    void pollsShareOneRoundOfPeerRequests() throws Exception {
+    void omitsUrlsUntilCaughtUp() throws Exception {
         try (TestMember member = TestMember.startWithoutQuorum(directory)) {
+            assertThat(json(call(member, "state", "")).toString()).doesNotContain("http://");
+        }
+    }
+
+    @Test
+    void timelineShowsSnapshotsButNotHashes() throws Exception {
+        try (TestMember member =
+                TestMember.start(directory, "--max-cluster-version=1", "--snapshot-count=50")) {
+            api(member, "maintenance/hash", "{}");
+            assertThat(call(member, "state", "").body()).doesNotContain("SNAPSHOT_TAKEN");
+
+            for (int i = 0; !call(member, "state", "").body().contains("SNAPSHOT_TAKEN"); i++) {
+                assertThat(i).as("writes without a snapshot").isLessThan(5_000);
+                put(member, "key");
+            }
+        }
+    }
+
+    @Test
+    void pollsShareOneRoundOfRequestsToPeersOfKnownVersion() throws Exception {
+        // The third member never starts, so its version is unknown.
+        List<Integer> ports = List.of(FreePorts.free(), FreePorts.free(), FreePorts.free());
+        try (TestMember member = TestMember.launch(directory, ports, 0);
+                TestMember peer = TestMember.launch(directory, ports, 1)) {
+            member.awaitReady();
+            peer.awaitReady();
             AtomicLong clock = new AtomicLong();
             AtomicInteger requests = new AtomicInteger();
             PeerReports reports =
@@ -165,11 +191,11 @@ final class ConsoleTest {
                             clock::get);
 
             assertThat(reports.collect().get()).isSameAs(reports.collect().get());
-            assertThat(requests).hasValue(2);
+            assertThat(requests).hasValue(1);
 
             clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
             assertThat(reports.collect().get().reports()).isEmpty();
-            assertThat(requests).hasValue(4);
+            assertThat(requests).hasValue(2);
         }
     }
 
@@ -234,12 +260,29 @@ final class ConsoleTest {
     }
 
     @Test
-    void acceptsCertificateAsUserUnlikeGateway(@TempDir Path folder) throws Exception {
+    void ignoresCertificateByDefault(@TempDir Path folder) throws Exception {
         TestCertificates certificates = new TestCertificates(folder).member("db");
-        certificates.client("root", "app");
+        certificates.client("root");
         try (TestMember member =
                 TestMember.start(
                         directory, certificates.secureSingleMemberFlags(FreePorts.free()))) {
+            useCertificate(certificates, "root");
+            for (String path : List.of("state", "keys", "kv/range", "maintenance/snapshot")) {
+                assertThat(call(member, path, range("a", "b", "x")).body())
+                        .as(path)
+                        .contains("permission denied");
+            }
+        }
+    }
+
+    @Test
+    void acceptsCertificateAsUserWithFlag(@TempDir Path folder) throws Exception {
+        TestCertificates certificates = new TestCertificates(folder).member("db");
+        certificates.client("root", "app");
+        List<String> flags =
+                new ArrayList<>(List.of(certificates.secureSingleMemberFlags(FreePorts.free())));
+        flags.add("--console-cert-login");
+        try (TestMember member = TestMember.start(directory, flags.toArray(String[]::new))) {
             useCertificate(certificates, "root");
             assertThat(call(member, "state", "").statusCode()).isEqualTo(200);
             assertThat(post(member, "/v3/maintenance/status", "", HEADER, "1").statusCode())

@@ -30,11 +30,13 @@ record ClusterState(
 
     /**
      * @param name empty until the member has started once
+     * @param peerUrls empty, like the client URLs, in the view of a learner or of a member that has
+     *     not caught up
      * @param voter whether the member counts for the quorum now
      * @param learner whether the member waits to be promoted by an operator. A member that is
      *     neither becomes a voter when it has caught up
      * @param release empty if the member has not connected to this one
-     * @param report null if the member has not answered
+     * @param report null if the member has not responded
      */
     record Member(
             String id,

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Answers the console's poll with a {@link ClusterState}. It reads only this member's memory and
- * the reports of the peers that answer, so it needs no quorum.
+ * Responds to the console's poll with a {@link ClusterState}. It reads only this member's memory
+ * and the reports of the peers that respond, so it needs no quorum.
  */
 public final class ClusterStateReader {
     private final Sources sources;
@@ -103,6 +103,8 @@ public final class ClusterStateReader {
                     new MemberView.MemberInfo(
                             self, sources.names().apply(self), List.of(), List.of(), true));
         }
+        // Status has no URLs, so they are shown only where MemberList is served.
+        boolean showUrls = replica.hasCaughtUp() && !executor.isLearner();
         List<ClusterState.Member> members = new ArrayList<>();
         for (MemberView.MemberInfo entry : entries) {
             ServerId id = entry.id();
@@ -111,8 +113,8 @@ public final class ClusterStateReader {
                     new ClusterState.Member(
                             id.toString(),
                             entry.name(),
-                            entry.peerUrls(),
-                            entry.clientUrls(),
+                            showUrls ? entry.peerUrls() : List.of(),
+                            showUrls ? entry.clientUrls() : List.of(),
                             configuration.isVoter(id),
                             !entry.voting(),
                             version == null ? "" : version.release(),

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Asks the other members for their {@link MemberReport}s, and answers their requests. It asks only
- * when a console polls, and all consoles share one round of requests. Thread-safe.
+ * Asks the other members for their {@link MemberReport}s, and responds to their requests. It asks
+ * only when a console polls, and all consoles share one round of requests. Thread-safe.
  */
 public final class PeerReports {
     /** The least time between two rounds, and how long a round waits for a member. */
@@ -38,7 +38,7 @@ public final class PeerReports {
     private @Nullable CompletableFuture<Round> latest;
     private long latestStartNanos;
 
-    /** The reports of the members that have answered requests sent at {@code startNanos}. */
+    /** The reports of the members that have responded to requests sent at {@code startNanos}. */
     public record Round(long startNanos, Map<ServerId, MemberReport> reports) {}
 
     /**
@@ -50,7 +50,7 @@ public final class PeerReports {
         this.clock = clock;
     }
 
-    /** Returns a handler that answers requests for a report, and passes on all others. */
+    /** Returns a handler that responds to requests for a report, and passes on all others. */
     public Answerer answerBefore(Answerer others) {
         return new Answerer() {
             @Override
@@ -86,9 +86,12 @@ public final class PeerReports {
         List<CompletableFuture<?>> requests = new ArrayList<>();
         Map<ServerId, VersionSupport> versions = replica.memberVersions();
         for (ServerId member : replica.memberView().members().all()) {
-            // Release 0.4.0 would take the request for an empty batch of lease queries.
+            // Release 0.4.0 would take the request for an empty batch of lease queries, and a
+            // member that has not connected yet may run that release.
+            VersionSupport version = versions.get(member);
             if (member.equals(replica.self())
-                    || VersionSupport.UNADVERTISED.equals(versions.get(member))) {
+                    || version == null
+                    || version.equals(VersionSupport.UNADVERTISED)) {
                 continue;
             }
             CompletableFuture<Bytes> response = new CompletableFuture<>();
@@ -111,7 +114,7 @@ public final class PeerReports {
         try {
             reports.put(member, ConsoleJson.decode(response, MemberReport.class));
         } catch (JsonParseException _) {
-            // The console shows the member as one that has not answered.
+            // The console shows the member as one that has not responded.
         }
     }
 }

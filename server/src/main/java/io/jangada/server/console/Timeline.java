@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The latest elections, membership changes and snapshots that this member has seen since its start.
- * The Raft thread and the apply thread add events, and any thread may read them.
+ * The Raft, apply and snapshot threads add events, and any thread may read them.
  */
 public final class Timeline implements NodeListener, ServerStateMachine.SnapshotListener {
     /** Snapshots have a ring of their own, so that a busy member does not forget its elections. */

@@ -46,7 +46,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         default void memberNamed(long index, ServerId member, String name) {}
     }
 
-    /** Observes the node's snapshots, with the store's revision in each. Methods must be short. */
+    /**
+     * Observes the node's snapshots, with the store's revision in each. Methods must be short, and
+     * run on the apply thread or the snapshot thread.
+     */
     public interface SnapshotListener {
         /** The node has begun to save a snapshot, or a checkpoint if the store is on disk. */
         default void snapshotTaken(long revision) {}
@@ -235,11 +238,31 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public ServerSnapshot snapshot() {
         StoreImage store = database.snapshot();
-        // With the store on disk, this method serves only backups and hashes.
-        if (!isDurable()) {
-            snapshotListener.snapshotTaken(database.store().revision());
-        }
-        return new ServerSnapshot(store, Image.withHeader(attributes.encode(), store));
+        Image whole = Image.withHeader(attributes.encode(), store);
+        return new ServerSnapshot(store, reportWhenRead(whole, database.store().revision()));
+    }
+
+    /**
+     * Only the node reads the whole snapshot, to save it. Backups and hashes read only the store.
+     */
+    private Image reportWhenRead(Image whole, long revision) {
+        return new Image() {
+            private boolean reported;
+
+            @Override
+            public @Nullable Bytes next() {
+                if (!reported) {
+                    reported = true;
+                    snapshotListener.snapshotTaken(revision);
+                }
+                return whole.next();
+            }
+
+            @Override
+            public void close() {
+                whole.close();
+            }
+        };
     }
 
     @Override
