@@ -1,12 +1,13 @@
 // The frame of the page: the header, the connection's state and the current view.
 import { html, nothing, render } from '../shared/html.js';
-import { ConnectionError } from './api/client.js';
+import { Code, ConnectionError, hasCode } from './api/client.js';
 import { memberName, selfOf } from './cluster/health.js';
 import { clusterView } from './cluster/view.js';
 import { suspendChanges } from './keys/changes.js';
+import { suspendHistory } from './keys/detail.js';
 import { keysView } from './keys/view.js';
 import { leasesView } from './leases/view.js';
-import { loginView, userMenu } from './login.js';
+import { certificateHint, loginView, userMenu } from './login.js';
 import { connection, pollNow } from './poller.js';
 import { badge, errorNotice, placeholder, userText } from './ui/components.js';
 import { formatDuration, formatTime } from './ui/format.js';
@@ -43,8 +44,11 @@ function availableView(wanted, state) {
 
 function connectionNotice() {
   const { state, error, receivedAtMillis } = connection;
-  if (!(error instanceof ConnectionError)) return errorNotice('Cannot read the state of the cluster', error);
-  return html`<p class="notice danger" role="alert"><strong>Connection lost.</strong> The member does not answer, and the page keeps trying.
+  if (!(error instanceof ConnectionError)) {
+    // With --secure, a member serves only root's certificate until authentication is enabled.
+    return html`${errorNotice('Cannot read the state of the cluster', error)}${hasCode(error, Code.PERMISSION_DENIED) ? certificateHint() : nothing}`;
+  }
+  return html`<p class="notice danger" role="alert"><strong>Connection lost.</strong> The member does not respond, and the page keeps trying.
     ${state ? `You see its view from ${formatTime(receivedAtMillis)}.` : nothing}</p>`;
 }
 
@@ -61,6 +65,7 @@ function drawPage() {
   const wanted = [...TABS, LOGIN].find(({ name }) => name === route.view) ?? CLUSTER;
   const view = state && availableView(wanted, state);
   if (view !== KEYS || document.hidden) suspendChanges();
+  if (view !== KEYS || document.hidden || !route.parameters.get('key')) suspendHistory();
   document.title = `${wanted.title} · Jangada console`;
   render(html`
     <header class="app-bar">
@@ -72,7 +77,7 @@ function drawPage() {
     </header>
     <main class="stack">
       ${connectionNotice()}
-      ${state && view ? view.draw(state, route.parameters) : placeholder('Connecting…')}
+      ${state && view ? view.draw(state, route.parameters) : connection.error ? nothing : placeholder('Connecting…')}
       ${toast()}
     </main>`, document.body);
 }

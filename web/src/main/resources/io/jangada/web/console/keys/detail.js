@@ -20,6 +20,11 @@ const opened = new Resource();
 /** @type {KeyHistory | undefined} */
 let shownHistory;
 
+/** Stops reading a history that the user no longer sees. */
+export function suspendHistory() {
+  shownHistory?.stop();
+}
+
 /**
  * Reads the value only if the key has changed, because this runs after every write to the store.
  * @param {string} key base64

@@ -18,10 +18,19 @@ const CHARACTERS_MAX = 32 << 20;
 /** A watch does not say when it has replayed everything, so a search for a deleted key ends after this time. */
 const SEARCH_MILLIS = 15_000;
 
+/** @param {KeyValue[]} versions */
+function isTooLong(versions) {
+  return versions.length > VERSIONS_MAX || versions.reduce((sum, pair) => sum + (pair.value?.length ?? 0), 0) > CHARACTERS_MAX;
+}
+
 /** The history of one key. It walks back one Range call at a time, which cannot pass a deletion; a watch can. */
 export class KeyHistory {
   /** @type {KeyValue[]} the newest first; a deletion has no version */
   #versions = [];
+  /** @type {KeyValue[]} what the running search has found before those versions, the newest first */
+  #found = [];
+  /** @type {WeakSet<KeyValue>} the versions whose predecessor has not been read, although older ones have */
+  #afterGap = new WeakSet();
   /** @type {WeakSet<KeyValue>} */
   #expanded = new WeakSet();
   /** @type {'versions' | 'deletions' | 'none'} what may lie before the oldest version */
@@ -32,6 +41,9 @@ export class KeyHistory {
   #error;
   #truncated = false;
   #key;
+  #exists;
+  /** The first walk starts when the history is drawn in a visible tab. */
+  #walkPending;
 
   /**
    * @param {string} key base64
@@ -40,22 +52,22 @@ export class KeyHistory {
   constructor(key, current) {
     this.#key = key;
     this.#earlier = current ? 'versions' : 'deletions';
-    if (current) {
-      this.#versions = [current];
-      this.#run((signal) => this.#walkBack(signal));
-    }
+    this.#exists = this.#walkPending = current !== null;
+    if (current) this.#versions = [current];
   }
 
   /**
-   * Adds a version that directly follows the newest one.
+   * Adds the key's current version, and marks a gap if the key has changed more than once since the newest one.
    * @param {KeyValue | null} next
-   * @returns {boolean} false if it does not
+   * @returns {boolean} false if the key needs a new history, because it is missing or was missing
    */
   tryAppend(next) {
     const newest = this.#versions[0];
-    const follows = next && newest && next.create_revision === newest.create_revision && BigInt(next.version ?? 0) === BigInt(newest.version ?? 0) + 1n;
-    if (!follows || this.#isFull()) return false;
+    if (!this.#exists || !next || !newest || BigInt(next.mod_revision) <= BigInt(newest.mod_revision)) return false;
+    const follows = next.create_revision === newest.create_revision && BigInt(next.version ?? 0) === BigInt(newest.version ?? 0) + 1n;
+    if (!follows) this.#afterGap.add(next);
     this.#versions.unshift(next);
+    while (isTooLong(this.#versions) && this.#versions.length > 1) this.#keepNewest(this.#versions.length - 1);
     return true;
   }
 
@@ -63,14 +75,21 @@ export class KeyHistory {
     this.#request?.abort();
   }
 
-  /** @param {number} index */
-  #drop(index) {
-    this.#versions.splice(index, 1);
-    this.#truncated = true;
+  /**
+   * Drops the older versions. It stops a walk or a search, because both continue from the oldest one.
+   * @param {number} count
+   */
+  #keepNewest(count) {
+    this.stop();
+    this.#versions.length = count;
+    this.#afterGap.delete(/** @type {KeyValue} */ (this.#versions.at(-1)));
+    this.#earlier = 'versions';
   }
 
-  #isFull() {
-    return this.#versions.length > VERSIONS_MAX || this.#versions.reduce((sum, pair) => sum + (pair.value?.length ?? 0), 0) > CHARACTERS_MAX;
+  /** @param {KeyValue} pair the version after a gap */
+  #walkBackFrom(pair) {
+    this.#keepNewest(this.#versions.indexOf(pair) + 1);
+    this.#run((signal) => this.#walkBack(signal));
   }
 
   /** @param {(signal: AbortSignal) => Promise<void>} load */
@@ -94,12 +113,16 @@ export class KeyHistory {
     for (let i = 0; i < STEP_VERSIONS; i++) {
       const oldest = /** @type {KeyValue} */ (this.#versions.at(-1));
       const before = oldest.version === '1' ? null : await getKey(this.#key, { revision: String(BigInt(oldest.mod_revision) - 1n) }, signal);
+      signal.throwIfAborted();
       if (!before) {
         this.#earlier = 'deletions';
         return;
       }
       this.#versions.push(before);
-      while (this.#isFull() && this.#versions.length > 1) this.#drop(0);
+      while (isTooLong(this.#versions) && this.#versions.length > 1) {
+        this.#versions.shift();
+        this.#truncated = true;
+      }
     }
   }
 
@@ -111,25 +134,29 @@ export class KeyHistory {
   async #searchDeletions(compactRevision, signal) {
     const created = this.#versions.slice(-1).find((pair) => pair.version === '1');
     const end = created && BigInt(created.mod_revision);
-    const kept = created ? this.#versions.length : 0;
     if (!created) this.#versions = [];
     const timer = created ? 0 : setTimeout(() => this.stop(), SEARCH_MILLIS);
     try {
       for await (const { events } of watch({ key: this.#key }, compactRevision === '0' ? '1' : compactRevision, signal)) {
+        signal.throwIfAborted();
         for (const { kv } of events) {
           if (end && BigInt(kv.mod_revision) >= end) {
             this.#earlier = 'none';
             return;
           }
-          this.#versions.splice(kept, 0, kv);
-          while (this.#isFull() && this.#versions.length > kept + 1) this.#drop(-1);
+          this.#found.unshift(kv);
+          while (this.#found.length > 1 && isTooLong([...this.#versions, ...this.#found])) {
+            this.#found.pop();
+            this.#truncated = true;
+          }
         }
         redraw();
       }
     } finally {
       clearTimeout(timer);
       // What an interrupted search has found does not join the versions that were shown before.
-      if (created && this.#earlier !== 'none') this.#versions.length = kept;
+      if (!created || this.#earlier === 'none') this.#versions.push(...this.#found);
+      this.#found = [];
     }
   }
 
@@ -146,7 +173,13 @@ export class KeyHistory {
     return html`<li><details @toggle=${toggle}>
       <summary>${revision}<span class="badge">v${pair.version}</span><span class="mono muted one-line">${userText(preview(pair))}</span></summary>
       ${this.#expanded.has(pair) ? valueView(pair, `Value at revision ${pair.mod_revision}`) : nothing}
-    </details></li>`;
+    </details></li>${this.#afterGap.has(pair) ? this.#gap(pair) : nothing}`;
+  }
+
+  /** @param {KeyValue} pair the version after the gap */
+  #gap(pair) {
+    return html`<li class="gap"><span class="remark grow">Some changes in between are not shown.</span>
+      <button class="small" ?disabled=${this.#request !== undefined} @click=${() => this.#walkBackFrom(pair)}>Show them</button></li>`;
   }
 
   /** @param {string} compactRevision */
@@ -164,9 +197,13 @@ export class KeyHistory {
 
   /** @param {string} compactRevision */
   draw(compactRevision) {
+    if (this.#walkPending && !document.hidden) {
+      this.#walkPending = false;
+      this.#run((signal) => this.#walkBack(signal));
+    }
     return html`<section class="stack tight" aria-label="History">
       <h3>History</h3>
-      <ol class="history">${repeat(this.#versions, (pair) => pair.mod_revision, (pair) => this.#entry(pair))}</ol>
+      <ol class="history">${repeat([...this.#versions, ...this.#found], (pair) => pair.mod_revision, (pair) => this.#entry(pair))}</ol>
       ${errorNotice('Cannot read the history', this.#error)}
       <div class="toolbar">${this.#footer(compactRevision)}</div>
     </section>`;
