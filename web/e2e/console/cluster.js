@@ -52,8 +52,8 @@ class Member {
     });
   }
 
-  async kill() {
-    if (this.#process?.kill('SIGKILL')) await once(this.#process, 'exit');
+  async kill(signal = 'SIGKILL') {
+    if (this.#process?.kill(signal)) await once(this.#process, 'exit');
   }
 
   /** Calls the JSON gateway, as another client would. */

@@ -19,12 +19,26 @@ test('a follower shows every member, with the match indexes of the leader', asyn
 
   await expect(page.getByRole('banner')).toContainText(`View of ${follower.name}`);
   await expect(memberRow(page, leader.name)).toContainText(/Leader.*Healthy\s*\d+\.\d+\.\d+/s);
+  await expect(memberRow(page, other.name)).toContainText('Healthy');
   await expect(memberRow(page, other.name).locator('[data-label=Match]')).toHaveText(/^[1-9]\d*$/);
   await expect(memberRow(page, other.name).locator('[data-label=Lag]')).toHaveText('0');
   await expect(region(page, 'Timeline')).toContainText('a snapshot');
   await expect(memberRow(page, SCRIPT_TAG)).toBeVisible();
   await expect(page.locator('body script')).toHaveCount(0);
   await expectAccessible(page);
+});
+
+test('members of release 0.4.0 count as unknown', async ({ page }) => {
+  const [, follower] = await roles();
+  await page.route('**/api/state', async (route) => {
+    const state = await (await route.fetch()).json();
+    state.members = state.members.map((member) => (member.id === state.self ? member : { ...member, release: '0.4.0', report: undefined }));
+    await route.fulfill({ json: state });
+  });
+  await open(page, follower);
+
+  await expect(page.getByRole('main')).toContainText(/Partly unknown\s*1 of 3 voters respond, 2 unknown/);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
 test('the charts follow the load', async ({ page }) => {
@@ -77,6 +91,7 @@ test('promotes and removes a member, but not when the dialog is cancelled', asyn
   const learner = await cluster.addLearner('d');
   await open(page, learner);
   await expect(memberRow(page, 'd')).toContainText(/Learner.*Healthy/s);
+  expect(await (await page.waitForResponse('**/api/state')).text()).not.toContain('http://');
   await open(page, leader);
 
   await button(page, 'Remove: d').click();
@@ -107,7 +122,7 @@ test('shows the new leader after a kill, and stays useful without a quorum', asy
 
   await other.kill();
   await page.reload();
-  await expect(page.getByRole('main')).toContainText(/No quorum\s*1 of 3 voters answer/);
+  await expect(page.getByRole('main')).toContainText(/No quorum\s*1 of 3 voters respond/);
   await expect(page.getByRole('alert')).toContainText(`${viewer.name} knows no leader`);
   await expectAccessible(page);
   await page.getByRole('link', { name: 'Keys' }).click();

@@ -19,6 +19,14 @@ async function save(page) {
   await expect(draft(page)).toBeHidden();
 }
 
+/** Holds back the page's calls of a path, and returns the function that lets them pass. */
+async function hold(page, path) {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route(`**/api/${path}`, (route) => released.then(() => route.continue()));
+  return release;
+}
+
 test('browses by folder and prefix, in pages', async ({ page }) => {
   await Promise.all(Array.from({ length: 60 }, (_, i) => member.put(`tree/many/${String(i).padStart(2, '0')}`, '')));
   await member.put('tree/one', '1');
@@ -151,6 +159,89 @@ test('keeps only the last hundred live changes', async ({ page }) => {
 
   await expect(region(page, 'Live changes').getByRole('listitem').first()).toContainText(/Delete\s*busy\/7/);
   await expect(region(page, 'Live changes').getByRole('listitem')).toHaveCount(100);
+});
+
+test('an action that fails after its dialog was closed reports the failure', async ({ page }) => {
+  const release = await hold(page, 'kv/compaction');
+  await open(page, member);
+  await button(page, 'Compact').click();
+  await page.getByLabel('Revision').fill('999999');
+  await button(page.getByRole('dialog'), 'Compact').click();
+  await button(page, 'Close').click();
+  release();
+
+  await expect(page.getByRole('status')).toContainText(/Failed.*future revision/);
+});
+
+test('the name of a new key is fixed during its save', async ({ page }) => {
+  const release = await hold(page, 'kv/txn');
+  await open(page, member, 'keys', { prefix: 'fixed' });
+  await button(page, 'New key').click();
+  await button(page, 'Save').click();
+
+  await expect(page.getByRole('textbox', { name: 'Key', exact: true })).not.toBeEditable();
+  release();
+  await expect(draft(page)).toBeHidden();
+});
+
+test('says that a key which is created again has no lease', async ({ page }) => {
+  const { ID } = await member.call('lease/grant', { TTL: 3600 });
+  await member.put('mortal', 'x', ID);
+  await open(page, member, 'keys', { key: 'mortal' });
+  await button(page, 'Edit').click();
+  await member.call('lease/revoke', { ID });
+  await button(page, 'Save').click();
+
+  await expect(region(page, 'Key')).toContainText('the new key has no lease');
+});
+
+test('Refresh reads the keys of the open lease again', async ({ page }) => {
+  const { ID } = await member.call('lease/grant', { TTL: 3600 });
+  await Promise.all(Array.from({ length: 201 }, (_, i) => member.put(`held/${i}`, '', ID)));
+  await open(page, member, 'leases', { id: BigInt(ID).toString(16) });
+  await expect(region(page, 'Lease')).toContainText(/Keys\s*201/);
+  await member.put('held/more', '', ID);
+  await button(page, 'Refresh').click();
+
+  await expect(region(page, 'Lease')).toContainText(/Keys\s*202/);
+});
+
+test('keeps the history of a key that changes between polls, and marks the gap', async ({ page }) => {
+  await member.put('hot', 'heat 1');
+  await open(page, member, 'keys', { key: 'hot' });
+  const versions = region(page, 'History').getByRole('listitem');
+  await expect(versions).toHaveText([/heat 1/]);
+  const release = await hold(page, 'kv/range');
+  for (const i of [2, 3, 4]) await member.put('hot', `heat ${i}`);
+  release();
+
+  await expect(versions).toHaveText([/heat 4/, /not shown/, /heat 1/]);
+  await button(page, 'Show them').click();
+  await expect(versions).toHaveText([/heat 4/, /heat 3/, /heat 2/, /heat 1/]);
+});
+
+test('a write during a search for deleted versions keeps the history in order', async ({ page }) => {
+  await member.put('reborn', 'old');
+  await member.call('kv/deleterange', { key: base64('reborn') });
+  await member.put('reborn', 'first');
+  const release = await hold(page, 'watch');
+  await open(page, member, 'keys', { key: 'reborn' });
+  const versions = region(page, 'History').getByRole('listitem');
+  await button(page, 'Search for deleted versions').click();
+  await member.put('reborn', 'second');
+  await expect(versions).toHaveText([/second/, /first/]);
+  release();
+
+  await expect(versions).toHaveText([/second/, /first/, /Deleted/, /old/]);
+});
+
+test('a search for deleted versions ends when the user leaves the view', async ({ page }) => {
+  await open(page, member, 'keys', { prefix: 'other/', key: 'absent' });
+  const isSearch = (request) => request.url().endsWith('/watch') && request.postData().includes(base64('absent'));
+  await Promise.all([page.waitForRequest(isSearch), button(page, 'Search for deleted versions').click()]);
+
+  // The search would end by itself after 15 s.
+  await Promise.all([page.waitForEvent('requestfailed', { predicate: isSearch, timeout: 10_000 }), page.getByRole('link', { name: 'Cluster' }).click()]);
 });
 
 test('shows the history across a deletion, and then back to a compaction', async ({ page }) => {

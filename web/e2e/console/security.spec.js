@@ -17,7 +17,7 @@ async function openOtherSite(context) {
 async function expectCrossSiteWriteRefused(otherSite, member) {
   const url = `${member.url}/console/api/kv/txn`;
   const body = JSON.stringify({ success: [{ request_put: { key: base64('forged') } }] });
-  const send = (options) => otherSite.evaluate(([url, options]) => fetch(url, options).then(() => 'answered', () => 'refused'),
+  const send = (options) => otherSite.evaluate(([url, options]) => fetch(url, options).then(() => 'responded', () => 'refused'),
     [url, { method: 'POST', body, credentials: 'include', ...options }]);
   expect(await send({ headers: { 'jangada-console': '1' } })).toBe('refused');
   expect(await send({ mode: 'no-cors' })).toBe('refused');
@@ -105,7 +105,7 @@ test.describe('with passwords', () => {
   });
 });
 
-test('with --secure, the certificate is the login, but not for another site', async ({ browser }) => {
+test('the certificate is a login only with --console-cert-login, and never for another site', async ({ browser }) => {
   const cluster = new Cluster();
   const file = (name) => join(cluster.directory, 'certs', name);
   try {
@@ -117,10 +117,14 @@ test('with --secure, the certificate is the login, but not for another site', as
       ignoreHTTPSErrors: true,
       clientCertificates: [{ origin: member.url, certPath: file('root.crt'), keyPath: file('root.key') }],
     });
-    await expectCrossSiteWriteRefused(await openOtherSite(context), member);
-
     const page = await context.newPage();
     const problems = await watchForProblems(page);
+    await open(page, member);
+    await expect(page.getByRole('main')).toContainText(/permission denied.*--console-cert-login/s);
+
+    await member.kill();
+    await member.start('--console-cert-login');
+    await expectCrossSiteWriteRefused(await openOtherSite(context), member);
     await open(page, member, 'keys', { key: 'forged' });
     await expect(region(page, 'Key')).toContainText('This key does not exist');
     await button(page, 'Create').click();

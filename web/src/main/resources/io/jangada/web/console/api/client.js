@@ -18,10 +18,10 @@ export class ApiError extends Error {
   }
 }
 
-/** The member did not answer, so a write may or may not have been applied. */
+/** The member did not respond, so a write may or may not have been applied. */
 export class ConnectionError extends ApiError {
   constructor() {
-    super('the member did not answer', Code.UNAVAILABLE);
+    super('the member did not respond', Code.UNAVAILABLE);
   }
 }
 
@@ -70,7 +70,7 @@ async function* messages(path, request, signal) {
   const headers = { 'content-type': 'application/json', 'jangada-console': '1', ...(token && { authorization: token }) };
   const response = await fetch(`/console/api/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(disconnected);
   if (!response.body || response.headers.get('content-type') !== 'application/json') {
-    if (response.status >= 500) disconnected(); // The answer of a proxy.
+    if (response.status >= 500) disconnected(); // The response of a proxy.
     throw new ApiError((await response.text()).trim().slice(0, 300));
   }
   for await (const line of lines(response.body)) {

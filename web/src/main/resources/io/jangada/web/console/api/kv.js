@@ -1,4 +1,4 @@
-// Reads, writes and watches keys. Reads are serializable, so they also work on a learner and without a quorum.
+// Reads, writes and watches keys. Reads are serializable, so a member that has caught up serves them without a quorum.
 import { ApiError, call, Code, stream } from './client.js';
 
 /** @typedef {import('./types.js').KeyValue} KeyValue */

@@ -22,6 +22,7 @@ export function downloadBackup({ clusterId }) {
     body: html`<p>The file contains all keys, their history, and the users with their password hashes. It is not encrypted.</p>
       <p class="muted">The console downloads up to 1 GiB. For more, use <code>jangada snapshot save</code>.</p>`,
     label: 'Download',
+    cancellable: true,
     run: async ({ signal, showProgress }) => {
       const file = await receive(signal, showProgress).catch((error) => {
         throw new Error(`no file was saved: ${describeError(error)}`);

@@ -54,6 +54,15 @@ export function roleOf(state, member) {
 }
 
 /**
+ * A member of release 0.4.0 cannot report, so its silence means nothing unless the leader misses it too.
+ * @param {ClusterState} state
+ * @param {Member} member
+ */
+function isHealthUnknown(state, member) {
+  return !member.report && member.release === '0.4.0' && progressOf(state, member)?.responsive !== false;
+}
+
+/**
  * @param {ClusterState} state
  * @param {Member} member
  * @returns {Health}
@@ -62,7 +71,8 @@ export function healthOf(state, member) {
   const { report } = member;
   const progress = progressOf(state, member);
   if (!report && !member.name) return { tone: 'warning', text: 'Not started' };
-  if (!report) return progress?.responsive || member.release === '0.4.0' ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
+  if (isHealthUnknown(state, member)) return { tone: 'warning', text: 'Unknown' };
+  if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
   if (report.alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
   if (!report.leader) return { tone: 'warning', text: 'No leader' };
   if (progress && !progress.responsive) return { tone: 'danger', text: 'Cut off' };
@@ -78,9 +88,12 @@ export function healthOf(state, member) {
  */
 export function clusterHealth(state) {
   const voters = state.members.filter((member) => member.voter);
-  const answering = voters.filter((member) => member.report || progressOf(state, member)?.responsive).length;
-  const detail = `${answering} of ${voters.length} voters answer`;
-  if (!leaderOf(state)) return { tone: 'danger', text: answering * 2 > voters.length ? 'No leader' : 'No quorum', detail };
-  const healthy = state.members.every((member) => healthOf(state, member).tone === 'good');
-  return healthy ? { tone: 'good', text: 'Healthy', detail } : { tone: 'warning', text: 'Degraded', detail };
+  const silent = voters.filter((member) => !member.report && !progressOf(state, member)?.responsive);
+  const responding = voters.length - silent.length;
+  const unknown = silent.filter((member) => isHealthUnknown(state, member)).length;
+  const detail = `${responding} of ${voters.length} voters respond${unknown > 0 ? `, ${unknown} unknown (release 0.4.0)` : ''}`;
+  if (!leaderOf(state)) return { tone: 'danger', text: (responding + unknown) * 2 > voters.length ? 'No leader' : 'No quorum', detail };
+  const doubtful = state.members.filter((member) => healthOf(state, member).tone !== 'good');
+  if (doubtful.length === 0) return { tone: 'good', text: 'Healthy', detail };
+  return { tone: 'warning', text: doubtful.every((member) => isHealthUnknown(state, member)) ? 'Partly unknown' : 'Degraded', detail };
 }

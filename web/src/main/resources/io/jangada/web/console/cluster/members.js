@@ -62,6 +62,6 @@ export function membersTable(state) {
       ${state.members.length > 1 ? `The other members were asked ${age} s before this view.` : nothing}
       ${leader?.report
         ? html`Match index and lag, in log entries, come from the leader ${userText(memberName(leader), 40)}.`
-        : 'Only a leader knows match indexes and lag, and none has answered.'}
+        : 'Only a leader knows match indexes and lag, and none has responded.'}
     </p>`;
 }

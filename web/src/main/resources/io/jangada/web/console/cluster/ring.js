@@ -47,7 +47,7 @@ export function ring(state) {
 function node(state, member, { x, y }) {
   const role = roleOf(state, member);
   const health = healthOf(state, member);
-  const kind = role === 'Leader' ? 'leader' : member.report ? 'answering' : 'silent';
+  const kind = role === 'Leader' ? 'leader' : member.report ? 'responding' : 'silent';
   // Names often differ only at their end.
   const name = memberName(member).replace(/^(.{4}).{3,}(.{4})$/su, '$1…$2');
   const labelY = y < -1 ? -NODE_RADIUS - 26 : NODE_RADIUS + 19;

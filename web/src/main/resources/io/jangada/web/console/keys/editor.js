@@ -126,6 +126,7 @@ function conflictNotice(draft, current, overwrite) {
   return html`<div class="conflict stack tight">
     <p role="alert"><strong>Not saved.</strong> ${text} Your text is still above${current ? ', and this is the stored value:' : '.'}</p>
     ${current ? valueView(current, 'Current value') : nothing}
+    ${!current && draft.base?.lease ? html`<p>The deleted key had a lease. If you create it again, the new key has no lease and does not expire.</p>` : nothing}
     <div><button type="button" class="danger" @click=${overwrite}>${current ? 'Overwrite with my value' : 'Create it again'}</button></div>
   </div>`;
 }
@@ -147,7 +148,8 @@ export function editor(name, onSaved) {
   const { conflict } = draft;
   return html`<form class="stack" @submit=${onSubmit(() => save(name, draft, draft.base, onSaved))}>
     ${name === NEW_KEY ? html`<label class="field">Key
-      <input id="draft-key" class="mono" required autocomplete="off" spellcheck="false" .value=${live(draft.key)} @input=${rename}></label>` : nothing}
+      <input id="draft-key" class="mono" required autocomplete="off" spellcheck="false" ?readonly=${draft.saving}
+        .value=${live(draft.key)} @input=${rename}></label>` : nothing}
     <div class="stack tight">
       <div class="toolbar spread">
         ${formatButtons(draft.format, FORMATS, (format) => changeFormat(draft, format))}

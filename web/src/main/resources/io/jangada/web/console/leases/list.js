@@ -30,7 +30,9 @@ async function readIds(signal) {
   return leases.map((lease) => lease.ID);
 }
 
-function refresh() {
+/** @param {() => void} onRefresh */
+function refresh(onRefresh) {
+  onRefresh();
   ids.invalidate();
   times.invalidate();
   redraw();
@@ -59,8 +61,9 @@ function row(id, selected) {
 /**
  * @param {string} user
  * @param {string} selected the decimal ID of the lease that is open
+ * @param {() => void} onRefresh called when the user asks for a refresh
  */
-export function leaseList(user, selected) {
+export function leaseList(user, selected, onRefresh) {
   if (ids.value && ids.value.length <= AUTO_REFRESH_LEASES_MAX) version = refreshPeriod();
   ids.update(user, version, readIds);
   const all = ids.value ?? [];
@@ -76,7 +79,7 @@ export function leaseList(user, selected) {
     <form class="toolbar" @submit=${onSubmit((field) => (location.hash = linkTo('leases', { id: field('id') })))}>
       <input class="grow mono" name="id" aria-label="Lease ID" placeholder="Lease ID, in hex" pattern="[0-9a-fA-F]{1,16}" required autocomplete="off">
       <button>Open</button>
-      <button type="button" @click=${refresh}>Refresh</button>
+      <button type="button" @click=${() => refresh(onRefresh)}>Refresh</button>
     </form>
     ${errorNotice('Cannot list the leases', ids.error ?? times.error)}
     ${shown.length > 0 ? table : ids.error ? nothing : placeholder(ids.value ? 'There are no leases.' : 'Loading…')}

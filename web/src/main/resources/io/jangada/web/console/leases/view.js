@@ -14,7 +14,7 @@ const SHOWN_KEYS_MAX = 200;
 const opened = new Resource();
 
 /**
- * Reads a long list of keys only once.
+ * Reads a long list of keys only once, and again when the user refreshes.
  * @param {string} id
  * @param {AbortSignal} signal
  */
@@ -53,7 +53,7 @@ export function leasesView({ access }, parameters) {
   const id = /^[0-9a-f]{1,16}$/i.test(hex) ? BigInt.asIntN(64, BigInt(`0x${hex}`)).toString() : '';
   return html`<h1>Leases</h1>
     <div class="split">
-      ${leaseList(access.user, id)}
+      ${leaseList(access.user, id, () => opened.clear())}
       <section id="lease-detail" class="card stack" aria-label="Lease" tabindex="-1">
         ${id ? leaseDetail(access.user, id) : placeholder('Select a lease to see its keys.')}
       </section>

@@ -1,7 +1,7 @@
 // Asks the user to confirm an action, and runs it.
 import { html, nothing, render } from '../../shared/html.js';
 import { Code, hasCode } from '../api/client.js';
-import { errorNotice, onSubmit } from './components.js';
+import { describeError, errorNotice, onSubmit } from './components.js';
 import { showToast } from './toast.js';
 
 /**
@@ -17,11 +17,17 @@ import { showToast } from './toast.js';
  * @property {unknown} body a template that says what will happen
  * @property {string} [label] of the confirming button; without it, the dialog only informs
  * @property {boolean} [destructive]
+ * @property {boolean} [cancellable] whether closing the dialog stops the running action
  * @property {(context: ActionContext) => Promise<string>} [run] returns the message of its success
  */
 
+/** @param {unknown} error */
+function describeFailure(error) {
+  return hasCode(error, Code.UNAVAILABLE) ? 'Not confirmed, but it may still take effect' : 'Failed';
+}
+
 /** @param {Action} action */
-export function confirmAction({ title, body, label, destructive, run }) {
+export function confirmAction({ title, body, label, destructive, cancellable, run }) {
   const dialog = document.createElement('dialog');
   const closed = new AbortController();
   let progress = '';
@@ -45,6 +51,7 @@ export function confirmAction({ title, body, label, destructive, run }) {
     } catch (failure) {
       error = failure;
       showProgress('');
+      if (!dialog.open && !cancellable) showToast(`${label} – ${describeFailure(error)}: ${describeError(error)}`, 'danger');
     }
   }
 
@@ -52,10 +59,10 @@ export function confirmAction({ title, body, label, destructive, run }) {
     render(html`<form class="stack" @submit=${onSubmit(submit)}>
       <h2 id="dialog-title" class="user-text">${title}</h2>
       ${body}
-      ${errorNotice(hasCode(error, Code.UNAVAILABLE) ? 'Not confirmed, but it may still take effect' : 'Failed', error)}
+      ${errorNotice(describeFailure(error), error)}
       <div class="toolbar end">
         <span class="muted grow" aria-live="polite">${progress}</span>
-        <button type="button" autofocus @click=${() => dialog.close()}>${label ? 'Cancel' : 'Close'}</button>
+        <button type="button" autofocus @click=${() => dialog.close()}>${label && (!progress || cancellable) ? 'Cancel' : 'Close'}</button>
         ${label ? html`<button class=${destructive ? 'danger' : 'primary'} aria-disabled=${progress !== ''}>${label}</button>` : nothing}
       </div>
     </form>`, dialog);
