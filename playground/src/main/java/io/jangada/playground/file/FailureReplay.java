@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +40,18 @@ final class FailureReplay {
 
     private record Sending(long id, long at) {}
 
+    /** The copies of one message on one link. */
+    private static final class Copies {
+        final ArrayDeque<Sending> undelivered = new ArrayDeque<>();
+        final List<Sending> delivered = new ArrayList<>();
+        final List<Long> arrivals = new ArrayList<>();
+    }
+
     private final FailureTrace trace;
     private final TimelineBuilder timeline;
     private final Narrator narrator;
     private final Map<ServerId, ServerView> servers = new TreeMap<>();
-    private final Map<Route, ArrayDeque<Sending>> undelivered = new LinkedHashMap<>();
+    private final Map<Route, Copies> copies = new LinkedHashMap<>();
     private long lastId;
 
     FailureReplay(FailureTrace trace, TimelineBuilder timeline) {
@@ -61,9 +69,44 @@ final class FailureReplay {
         } catch (Malformed malformed) {
             throw new IllegalArgumentException("an input or a message is malformed", malformed);
         }
-        undelivered.forEach((route, sendings) ->
-                sendings.forEach(
-                        sent -> show(route, sent, sent.at + 2 * STEP, sent.at + STEP / 2)));
+        showUndelivered(showDelivered());
+    }
+
+    /** Shows identical messages in the order of their sending, and returns the longest delay. */
+    private long showDelivered() {
+        long longestDelay = 0;
+        for (Map.Entry<Route, Copies> entry : copies.entrySet()) {
+            Copies same = entry.getValue();
+            same.delivered.sort(Comparator.comparingLong(Sending::id));
+            for (int i = 0; i < same.delivered.size(); i++) {
+                Sending sent = same.delivered.get(i);
+                long arrivesAt = same.arrivals.get(i);
+                show(entry.getKey(), sent, arrivesAt, null);
+                longestDelay = Math.max(longestDelay, arrivesAt - sent.at);
+            }
+        }
+        return longestDelay;
+    }
+
+    /**
+     * A trace does not record losses. In a simulated run, a message counts as lost if it is older
+     * than any that arrived. All others are still in flight at the end.
+     */
+    private void showUndelivered(long longestDelay) {
+        long end = (trace.steps().size() - 1) * STEP;
+        copies.forEach((route, same) -> {
+            for (Sending sent : same.undelivered) {
+                if (!trace.minimal() && end - sent.at > longestDelay) {
+                    show(route, sent, sent.at + 2 * STEP, sent.at + STEP / 2);
+                } else {
+                    show(route, sent, end + 2 * STEP, null);
+                }
+            }
+        });
+    }
+
+    private Copies copiesOf(Route route) {
+        return copies.computeIfAbsent(route, _ -> new Copies());
     }
 
     private void replay(long at, FailureTrace.Step step, boolean last) throws Malformed {
@@ -88,9 +131,7 @@ final class FailureReplay {
                             id,
                             new ServerId(sent.to()),
                             Codec.decodeMessage(bytes(sent.message()), 1 << 16));
-            undelivered
-                    .computeIfAbsent(route, _ -> new ArrayDeque<>())
-                    .add(new Sending(++lastId, at));
+            copiesOf(route).undelivered.add(new Sending(++lastId, at));
             outputs.add(InputText.sent(route.to, route.message));
         }
         if (!updateServer(at, step) && step.kind() == Kind.INPUT) {
@@ -112,9 +153,16 @@ final class FailureReplay {
     private String receive(long at, ServerId id, Input input) {
         if (input instanceof Input.Receive(var from, var message)) {
             Route route = new Route(from, id, message);
-            Sending sent = undelivered.computeIfAbsent(route, _ -> new ArrayDeque<>()).pollLast();
-            // A duplicate, or a message from before the first step, has no sending left.
-            show(route, sent == null ? new Sending(++lastId, at - STEP + 1) : sent, at, null);
+            Copies same = copiesOf(route);
+            // If some copies never arrive, the oldest ones are those that were lost.
+            Sending sent = same.undelivered.pollLast();
+            if (sent == null) {
+                // A duplicate, or a message from before the first step, has no sending left.
+                show(route, new Sending(++lastId, at - STEP + 1), at, null);
+            } else {
+                same.delivered.add(sent);
+                same.arrivals.add(at);
+            }
         }
         return InputText.of(input);
     }

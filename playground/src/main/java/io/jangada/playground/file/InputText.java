@@ -20,7 +20,7 @@ final class InputText {
             case Input.ElectionElapsed _ -> "The election timer expires";
             case Input.LeaderSilent _ -> "No leader has been heard for an election timeout";
             case Input.HeartbeatDue _ -> "A heartbeat interval has passed";
-            case Input.QuorumSilent _ -> "No majority has answered for an election timeout";
+            case Input.QuorumSilent _ -> "No majority has responded for an election timeout";
             case Input.Receive(var from, var message) ->
                     "From " + Names.of(from) + ": " + RaftTraceFormatter.format(message);
             case Input.Propose(_, var sizes) ->

@@ -40,8 +40,8 @@ public final class StepFiles {
                     ? FailureFile.parse(content)
                     : RecordingFile.parse(content);
         } catch (RuntimeException damaged) {
-            // Any field may be missing or impossible. Both parsers walk every step once, so this
-            // happens here and not when the page asks for a window.
+            // Any field may be missing or impossible. Both parsers replay every step, which finds
+            // most damage. A recording's views are built only for a window, which can still fail.
             throw new UnusableFileException("it is damaged or incomplete");
         }
     }
