@@ -1,5 +1,6 @@
 package io.jangada.playground.http;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 
@@ -24,8 +25,8 @@ import java.util.SequencedMap;
 import java.util.UUID;
 
 /**
- * Answers the page's requests. Runs have no state here. Thread-safe. An invalid request causes an
- * {@link IllegalArgumentException}.
+ * Responds to the page's requests. Runs have no state here. Thread-safe. An invalid request causes
+ * an {@link IllegalArgumentException}.
  */
 final class Api {
     /** The most files from the page that stay open. */
@@ -81,15 +82,20 @@ final class Api {
                             .formatted(number(request, "version"), Run.VERSION));
         }
         List<Action> actions = new ArrayList<>();
-        for (JsonElement element : field(request, "actions").getAsJsonArray()) {
-            JsonObject action = element.getAsJsonObject();
+        if (!(field(request, "actions") instanceof JsonArray elements)) {
+            throw new IllegalArgumentException("actions must be an array");
+        }
+        for (JsonElement element : elements) {
+            if (!(element instanceof JsonObject action)) {
+                throw new IllegalArgumentException("an action must be an object");
+            }
             actions.add(
                     new Action(
                             number(action, "at"),
-                            type(field(action, "type").getAsString()),
+                            type(text(action, "type")),
                             number(action, "target")));
         }
-        String scene = field(request, "scene").getAsString();
+        String scene = text(request, "scene");
         ClusterSettings settings =
                 new ClusterSettings(
                         number(request, "seed"),
@@ -118,7 +124,7 @@ final class Api {
     }
 
     Timeline fileWindow(JsonObject request) throws RefusedRequest {
-        String id = field(request, "id").getAsString();
+        String id = text(request, "id");
         StepFile file;
         synchronized (uploads) {
             file = id.equals(argumentId) ? argument : uploads.get(id);
@@ -149,8 +155,16 @@ final class Api {
         return value;
     }
 
+    private static String text(JsonObject object, String name) {
+        JsonElement value = field(object, name);
+        if (!value.isJsonPrimitive()) {
+            throw new IllegalArgumentException(name + " must be a string or a number");
+        }
+        return value.getAsString();
+    }
+
     private static long number(JsonObject object, String name) {
-        String text = field(object, name).getAsString();
+        String text = text(object, name);
         if (!text.matches("-?[0-9]{1,18}")) {
             throw new IllegalArgumentException(name + " must be a whole number");
         }

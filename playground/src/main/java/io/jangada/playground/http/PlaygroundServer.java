@@ -20,6 +20,7 @@ import io.jangada.web.WebAssets;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -30,6 +31,7 @@ import java.util.regex.Pattern;
 
 /** Serves the page and its requests on 127.0.0.1, to that page only. */
 public final class PlaygroundServer implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(PlaygroundServer.class.getName());
     private static final int THREADS = 4;
     private static final int JSON_BYTES_MAX = 64 << 10;
     private static final String JSON = "application/json";
@@ -95,9 +97,12 @@ public final class PlaygroundServer implements AutoCloseable {
                 sendError(exchange, refused.status(), String.valueOf(refused.getMessage()));
             } catch (IllegalArgumentException invalid) {
                 sendError(exchange, 400, String.valueOf(invalid.getMessage()));
-            } catch (JsonParseException | IllegalStateException | UnsupportedOperationException _) {
-                // Gson throws the last two for a value of the wrong type.
-                sendError(exchange, 400, "the request is not the expected JSON object");
+            } catch (RuntimeException failure) {
+                LOG.log(
+                        Level.ERROR,
+                        "the request for " + exchange.getRequestURI().getRawPath() + " failed",
+                        failure);
+                sendError(exchange, 500, "the playground failed; its output has the cause");
             }
         }
     }
@@ -109,7 +114,7 @@ public final class PlaygroundServer implements AutoCloseable {
         }
         String origin = headers.getFirst("origin");
         if (origin != null && !origin.equals("http://" + host)) {
-            throw new RefusedRequest(403, "the playground answers only its own page");
+            throw new RefusedRequest(403, "the playground responds only to its own page");
         }
     }
 
@@ -142,8 +147,13 @@ public final class PlaygroundServer implements AutoCloseable {
     }
 
     private static JsonObject readJson(HttpExchange exchange) throws IOException, RefusedRequest {
-        return JsonParser.parseString(new String(readBody(exchange, JSON, JSON_BYTES_MAX), UTF_8))
-                .getAsJsonObject();
+        String body = new String(readBody(exchange, JSON, JSON_BYTES_MAX), UTF_8);
+        try {
+            return JsonParser.parseString(body).getAsJsonObject();
+        } catch (JsonParseException | IllegalStateException _) {
+            // Gson throws the latter for a value that is not an object.
+            throw new RefusedRequest(400, "the request is not a JSON object");
+        }
     }
 
     /** A form on another site cannot send either of the content types that this server takes. */

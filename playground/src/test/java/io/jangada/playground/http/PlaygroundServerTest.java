@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.playground.file.StepFile;
+import io.jangada.playground.timeline.Timeline;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.util.List;
 
 final class PlaygroundServerTest {
     private static final String LOCAL = "Host: localhost\r\n";
@@ -18,27 +22,55 @@ final class PlaygroundServerTest {
 
     private static String request(String line, String headers, String body) throws IOException {
         try (PlaygroundServer server = PlaygroundServer.start(0, null)) {
-            URI url = URI.create(server.url());
-            try (Socket socket = new Socket(url.getHost(), url.getPort())) {
-                String text =
-                        line
-                                + " HTTP/1.1\r\n"
-                                + headers
-                                + "Connection: close\r\nContent-Length: "
-                                + body.length()
-                                + "\r\n\r\n"
-                                + body;
-                socket.getOutputStream().write(text.getBytes(UTF_8));
-                String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
-                assertThat(response)
-                        .containsIgnoringCase("content-security-policy: default-src 'none'");
-                return response.substring("HTTP/1.1 ".length());
-            }
+            return request(server, line, headers, body);
+        }
+    }
+
+    private static String request(PlaygroundServer server, String line, String headers, String body)
+            throws IOException {
+        URI url = URI.create(server.url());
+        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+            String text =
+                    line
+                            + " HTTP/1.1\r\n"
+                            + headers
+                            + "Connection: close\r\nContent-Length: "
+                            + body.length()
+                            + "\r\n\r\n"
+                            + body;
+            socket.getOutputStream().write(text.getBytes(UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertThat(response)
+                    .containsIgnoringCase("content-security-policy: default-src 'none'");
+            return response.substring("HTTP/1.1 ".length());
         }
     }
 
     @Test
-    void answersOnlyItsOwnPage() throws IOException {
+    void reportsItsOwnFailureAsServerError() throws IOException {
+        StepFile broken =
+                new StepFile() {
+                    @Override
+                    public Summary summary() {
+                        return new Summary("failure", "", List.of(), 0, 0);
+                    }
+
+                    @Override
+                    public Timeline window(long from) {
+                        throw new IllegalStateException("a failure that this test expects");
+                    }
+                };
+        try (PlaygroundServer server = PlaygroundServer.start(0, broken)) {
+            String id =
+                    request(server, "GET /api/session", LOCAL, "")
+                            .replaceFirst("(?s).*\"file\":\\{\"id\":(\"[^\"]+\").*", "$1");
+            assertThat(request(server, "POST /api/file", JSON, "{\"from\":0,\"id\":" + id + "}"))
+                    .startsWith("500");
+        }
+    }
+
+    @Test
+    void respondsOnlyToItsOwnPage() throws IOException {
         assertThat(request("POST /api/run", JSON + "Origin: http://localhost\r\n", RUN))
                 .startsWith("200");
         assertThat(request("POST /api/run", JSON + "Origin: http://other.invalid\r\n", RUN))
@@ -55,6 +87,9 @@ final class PlaygroundServerTest {
     void explainsAnInvalidRequest() throws IOException {
         assertThat(request("POST /api/run", JSON, "[")).startsWith("400");
         assertThat(request("POST /api/run", JSON, RUN.replace("[]", "3"))).startsWith("400");
+        assertThat(request("POST /api/run", JSON, RUN.replace("[]", "[3]"))).startsWith("400");
+        assertThat(request("POST /api/run", JSON, RUN.replace(":5", ":{}"))).startsWith("400");
+        assertThat(request("POST /api/run", JSON, "[]")).startsWith("400");
         assertThat(request("POST /api/run", JSON, RUN.replace("\"version\":1", "\"version\":9")))
                 .contains("of version 9");
         assertThat(request("POST /api/run", JSON, RUN.replace(":5", ":50")))
