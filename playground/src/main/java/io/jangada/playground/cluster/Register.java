@@ -49,7 +49,7 @@ final class Register {
         return reads.remove(ticket) != null;
     }
 
-    /** Applies the entries up to {@code commitIndex}, and answers the clients that waited. */
+    /** Applies the entries up to {@code commitIndex}, and responds to the clients that waited. */
     void apply(StoredState stored, long commitIndex) {
         while (appliedIndex < commitIndex) {
             LogEntry entry = stored.entry(++appliedIndex);
@@ -65,7 +65,7 @@ final class Register {
         for (long ticket : reads.keySet().stream().toList()) {
             if (reads.getOrDefault(ticket, Long.MAX_VALUE) <= appliedIndex) {
                 reads.remove(ticket);
-                environment.log(Tone.SUCCESS, server + " answers the read: x=" + value + ".");
+                environment.log(Tone.SUCCESS, server + " responds to the read: x=" + value + ".");
             }
         }
     }

@@ -306,7 +306,7 @@ final class ServerProcess {
     private static String explain(Refusal why) {
         return switch (why) {
             case NO_LEADER -> "it knows no leader";
-            case LEADER_CHANGED -> "the leader changed before the answer";
+            case LEADER_CHANGED -> "the leader changed before the response";
             case TRANSFERRING -> "it is handing over the leadership";
             case BUSY -> "too many requests are waiting";
             case BAD_TRANSFEREE -> "only another voter can take over";

@@ -45,7 +45,7 @@ final class Director {
     static Director withLeader() {
         Director director = new Director(new Cluster.Preset(64, firstIsEarly(5), List.of()));
         director.awaitCommit(1, 1, 2, 3, 4, 5);
-        director.timeout(1, LATE);
+        director.fixTimeout(1, LATE);
         return director;
     }
 
@@ -63,12 +63,12 @@ final class Director {
         record(new Action(cluster.now(), type, target));
     }
 
-    void timeout(int server, int millis) {
+    void fixTimeout(int server, int millis) {
         record(new Action(cluster.now(), Action.Type.FIX_TIMEOUT, server, millis));
     }
 
     /** Drops the matching messages from now on, each about halfway. */
-    void drop(Predicate<Envelope> messages) {
+    void dropMatching(Predicate<Envelope> messages) {
         dropped = messages;
     }
 

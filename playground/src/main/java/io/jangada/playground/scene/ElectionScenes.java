@@ -32,7 +32,7 @@ final class ElectionScenes {
                 "Unlike in the paper, a server first asks whether it could win, and keeps its term"
                         + " meanwhile. A pre-vote promises nothing, so the others will say yes to"
                         + " both.");
-        d.timeout(5, LATE);
+        d.fixTimeout(5, LATE);
         d.awaitRole(2, Standing.CANDIDATE);
         d.awaitRole(5, Standing.CANDIDATE);
         d.pass(13);
@@ -62,8 +62,8 @@ final class ElectionScenes {
 
     static Scene noOp() {
         Director d = Director.withLeader();
-        d.timeout(2, EARLY);
-        d.drop(m -> m.from().value() == 1 && leaderCommit(m.message()) >= 2);
+        d.fixTimeout(2, EARLY);
+        d.dropMatching(m -> m.from().value() == 1 && leaderCommit(m.message()) >= 2);
         d.act(Action.Type.WRITE, 1);
         d.awaitCommit(2, 1);
         d.narrate(
@@ -94,7 +94,8 @@ final class ElectionScenes {
         d.await(() -> d.server(2).driver() != null && d.server(2).driver().pendingReads() == 0);
         d.narrate(
                 "The read sees the write",
-                "One round of heartbeats has confirmed that S2 still leads, and it answers x=1.");
+                "One round of heartbeats has confirmed that S2 still leads, and it responds with"
+                        + " x=1.");
         return d.finish("no-op", "Why a new leader appends a no-op");
     }
 

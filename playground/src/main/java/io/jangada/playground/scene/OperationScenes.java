@@ -89,7 +89,7 @@ final class OperationScenes {
         d.narrate(
                 "The leader compacts its log",
                 "S5 was down during four writes. S1 has taken a snapshot of its state machine and"
-                        + " dropped entries 1 to 5, which S5 still needs.");
+                        + " dropped entries 1 to 5. S5 still needs entries 2 to 5.");
         d.act(Action.Type.RESTART, 5);
         d.await(() ->
                 d.server(5).driver() != null && d.server(5).driver().download().startsWith("1"));

@@ -63,13 +63,13 @@ final class PaperScenes {
 
     static Scene figure8() {
         Director d = upToOldEntryOnMajority();
-        d.timeout(5, EARLY);
-        d.drop(m -> isAppend(m) && (m.to().value() >= 4 || carries(m, 3)));
+        d.fixTimeout(5, EARLY);
+        d.dropMatching(m -> isAppend(m) && (m.to().value() >= 4 || carries(m, 3)));
         d.act(Action.Type.RESTART, 5);
         d.await(() -> d.server(5).term() == 4);
         d.act(Action.Type.STOP, 1);
         d.awaitRole(5, Standing.LEADER);
-        d.drop(_ -> false);
+        d.dropMatching(_ -> false);
         d.narrate(
                 "(d) S5 can still win",
                 "S1 stops and S5 is back. Its last entry is of term 3, which beats the term 2 of S2"
@@ -85,20 +85,20 @@ final class PaperScenes {
 
     static Scene figure8Committed() {
         Director d = upToOldEntryOnMajority();
-        d.drop(m -> isAppend(m) && m.to().value() >= 4);
+        d.dropMatching(m -> isAppend(m) && m.to().value() >= 4);
         d.awaitCommit(3, 1);
         d.narrate(
                 "(e) An entry of the leader's own term",
                 "This time S1 lives on until S2 and S3 also have entry 3, which is of term 4. It"
                         + " commits that entry, and entry 2 with it.");
-        d.timeout(5, EARLY);
-        d.timeout(2, 270);
+        d.fixTimeout(5, EARLY);
+        d.fixTimeout(2, 270);
         d.act(Action.Type.RESTART, 5);
         d.await(() -> d.server(5).term() == 4);
         d.act(Action.Type.STOP, 1);
         d.awaitRole(5, Standing.PRE_CANDIDATE);
         d.pass(32);
-        d.drop(_ -> false);
+        d.dropMatching(_ -> false);
         d.narrate(
                 "(e) S5 cannot win",
                 "S1 stops and S5 tries again. S2 and S3 end with term 4 and refuse, so S5 has only"
@@ -117,9 +117,9 @@ final class PaperScenes {
                 new Director(
                         new Cluster.Preset(1, List.of(LATE, EARLY, LATE, LATE, LATE), List.of()));
         d.awaitCommit(1, 1, 2, 3, 4, 5);
-        d.timeout(2, LATE);
-        d.timeout(5, EARLY);
-        d.drop(m -> carries(m, 2) && m.to().value() != 2);
+        d.fixTimeout(2, LATE);
+        d.fixTimeout(5, EARLY);
+        d.dropMatching(m -> carries(m, 2) && m.to().value() != 2);
         d.act(Action.Type.TRANSFER, 1);
         d.await(() -> d.server(2).log().synced() == 2);
         d.narrate(
@@ -129,18 +129,18 @@ final class PaperScenes {
                     + " A message carries at most one of them.");
         d.act(Action.Type.STOP, 1);
         d.awaitRole(5, Standing.LEADER);
-        d.drop(m -> isAppend(m) && m.from().value() == 5);
+        d.dropMatching(m -> isAppend(m) && m.from().value() == 5);
         d.pass(15);
         d.narrate(
                 "(b) S5 writes another entry 2",
                 "S1 stops. S5 wins term 3 with the votes of S3 and S4, and appends its own entry 2,"
                         + " which reaches no other server.");
         d.act(Action.Type.RESTART, 1);
-        d.timeout(1, EARLY);
+        d.fixTimeout(1, EARLY);
         d.await(() -> d.server(1).term() == 3);
         d.act(Action.Type.STOP, 5);
         d.awaitRole(1, Standing.LEADER);
-        d.drop(m -> isAppend(m) && (m.to().value() == 4 || carries(m, 3)));
+        d.dropMatching(m -> isAppend(m) && (m.to().value() == 4 || carries(m, 3)));
         d.await(() -> d.server(1).peers().stream().filter(peer -> peer.match() == 2).count() == 2);
         d.narrate(
                 "(c) On a majority, but not committed",

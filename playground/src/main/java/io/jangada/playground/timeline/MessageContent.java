@@ -127,8 +127,8 @@ public record MessageContent(
                             .response(
                                     Topic.HEARTBEAT,
                                     true,
-                                    "Answers a heartbeat. Answers from a majority confirm the reads"
-                                            + " of that round.");
+                                    "Responds to a heartbeat. Responses from a majority confirm the"
+                                            + " reads of that round.");
             case Message.InstallSnapshot m ->
                     draft.with("lastIncludedIndex", m.snapshot().lastIncludedIndex())
                             .with("lastIncludedTerm", m.snapshot().lastIncludedTerm())
@@ -160,14 +160,14 @@ public record MessageContent(
                             .request(
                                     Topic.CLIENT,
                                     "A follower asks which entries it must apply before it may"
-                                            + " answer a read.");
+                                            + " respond to a read.");
             case Message.ReadIndexReply m ->
                     draft.with("token", m.token())
                             .with("readIndex", m.readIndex())
                             .response(
                                     Topic.CLIENT,
                                     true,
-                                    "The follower may answer the read once it has applied"
+                                    "The follower may respond to the read once it has applied"
                                             + " readIndex.");
             case Message.ChangeMembers m ->
                     draft.with("next", Names.configuration(m.next()))

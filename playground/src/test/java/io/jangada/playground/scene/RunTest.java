@@ -75,7 +75,17 @@ final class RunTest {
                 randomRun(4).window(7_000_000).messages().stream()
                         .map(message -> message.id() * 31 + message.arrivesAt())
                         .toList();
-        assertThat(Run.VERSION + ":" + arrivals.hashCode()).isEqualTo("1:-528655947");
+        // An enum's hash code differs between runs, so the scenes are hashed as text.
+        List<String> scenes = Scenes.all().stream().map(RunTest::script).toList();
+        assertThat(Run.VERSION + ":" + arrivals.hashCode() + ":" + scenes.hashCode())
+                .isEqualTo("1:-528655947:-938562815");
+    }
+
+    /** Returns all that a link depends on in a scene, which excludes the narration. */
+    private static String script(Scene scene) {
+        List<Long> stepTimes = scene.steps().stream().map(Scene.Step::at).toList();
+        return List.of(scene.id(), scene.settings(), scene.preset(), scene.actions(), stepTimes)
+                .toString();
     }
 
     /**
@@ -90,7 +100,7 @@ final class RunTest {
                 "RESTART | 1 | becomes the leader of term 2",
                 "TIME_OUT | 2 | S2 gives up its campaign",
                 "WRITE | 3 | S3 tells the client that x=1 is written",
-                "READ | 3 | S3 answers the read: x=0",
+                "READ | 3 | S3 responds to the read: x=0",
                 "SNAPSHOT | 2 | S2 compacts its log up to entry 1",
                 "TOGGLE_SLOW_DISK | 2 | ten times slower",
                 "TRANSFER | 4 | S4 becomes the leader of term 2",

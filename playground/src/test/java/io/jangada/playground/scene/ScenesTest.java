@@ -111,7 +111,7 @@ final class ScenesTest {
                 .isEqualTo(new ServerView.DriverState(0, false, true, 1, ""));
         assertThat(steps.get(3).server(2).driver())
                 .isEqualTo(new ServerView.DriverState(1, false, false, 1, ""));
-        assertThat(steps.get(4).events()).endsWith("S2 answers the read: x=1.");
+        assertThat(steps.get(4).events()).endsWith("S2 responds to the read: x=1.");
     }
 
     @Test
