@@ -8,6 +8,7 @@ async function openScene(page, url, scene) {
 }
 
 const events = (page) => page.getByRole('list', { name: 'Events' });
+const position = async (page) => Number(await page.locator('.clock').getAttribute('data-position'));
 const realTime = (page) => page.getByLabel('Speed').selectOption('1');
 
 for (const [scene, steps, ending, leader] of [
@@ -65,6 +66,46 @@ test('elects a new leader, reproduces the run from its link, and forks it', asyn
   await expect(page.getByRole('alert')).toContainText('damaged or incomplete');
 });
 
+test('a pause during a load keeps the moment of its link', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'pre-vote');
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route('**/api/run', (route) => released.then(() => route.continue()));
+  await realTime(page);
+  await button(page, 'Play').click();
+  await expect(page.locator('main')).toHaveAttribute('aria-busy', 'true');
+  await button(page, 'Pause').click();
+  release();
+  await idle(page);
+
+  expect(page.url()).toContain(`&at=${await position(page)}&`);
+});
+
+test('narrates nothing before the first step of a scene', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'add-server');
+  const guide = page.getByRole('region', { name: 'Guide' });
+  await page.getByRole('slider').fill('0');
+  await expect(guide).toContainText('Before the first step');
+  await realTime(page);
+  await button(page, 'Next').click();
+  await expect(guide).toContainText('step 1 of');
+});
+
+test('a learner cannot be timed out', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'add-server');
+  await button(page, 'Add server').click();
+  await page.getByRole('button', { name: /^S6, learner/ }).click();
+  await expect(button(page, 'Time out')).toBeDisabled();
+});
+
+test('the menu returns to the shown scene if another cannot start', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'pre-vote');
+  await page.route('**/api/run', (route) => route.abort());
+  await page.getByRole('combobox', { name: 'Scene' }).selectOption('no-op');
+  await expect(page.getByRole('alert')).toContainText('does not respond');
+  await expect(page.getByRole('combobox', { name: 'Scene' })).toHaveValue('pre-vote');
+});
+
 test('inspects and drops a message', async ({ page, playground }) => {
   await openScene(page, playground.url, 'no-op');
   const message = button(page, 'AppendEntries from S1 to S3');
@@ -78,12 +119,13 @@ test('inspects and drops a message', async ({ page, playground }) => {
 test('works by keyboard', async ({ page, playground }) => {
   await openScene(page, playground.url, 'no-op');
   await button(page, 'S3, follower, term 1').press('Enter');
+  const start = await position(page);
   for (const key of ['s', 'm', 'd', 'ArrowRight']) {
     await page.keyboard.press(key);
     await idle(page);
   }
   await expect(events(page)).toContainText(/is dropped[^]*The process of S3 stops/);
-  await expect(page.locator('.clock')).not.toHaveText('289.6 ms');
+  expect(await position(page)).toBeGreaterThan(start);
   await button(page, 'Partition…').press('Enter');
   await page.keyboard.press('Space');
   await expectAccessible(page);
@@ -97,7 +139,7 @@ test('reports a lost connection and carries on after a restart', async ({ page }
     await openScene(page, playground.url, 'pre-vote');
     await playground.stop();
     await button(page, 'Write').click();
-    await expect(page.getByRole('alert')).toContainText('does not answer');
+    await expect(page.getByRole('alert')).toContainText('does not respond');
     playground = await startPlayground(playground.port);
     await button(page, 'Write').click();
     await expect(events(page)).toContainText('write x=1');

@@ -1,7 +1,7 @@
 // Requests to the playground process.
 /** @import { OpenFile, Run, Session, Timeline } from './types.js' */
 
-/** The process did not answer. */
+/** The process did not respond. */
 export class ConnectionError extends Error {}
 
 /**
@@ -15,7 +15,7 @@ async function request(path, options) {
     response = await fetch(path, { ...options, signal: AbortSignal.timeout(60_000) });
     body = await response.json();
   } catch (cause) {
-    throw new ConnectionError('the playground process does not answer', { cause });
+    throw new ConnectionError('the playground process does not respond', { cause });
   }
   if (!response.ok) throw new Error(body.error);
   return body;

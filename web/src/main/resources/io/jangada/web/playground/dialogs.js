@@ -58,7 +58,7 @@ const checkedServers = (form) => serverSet(form.getAll('server').map(String));
  * @param {Frame} frame
  */
 export function showPartition(player, frame) {
-  show('Partition the network', html`<p>The chosen servers can reach each other, but none of the others.</p>${checkboxes(frame.servers, () => false)}`, {
+  show('Partition the network', html`<p>This cuts every link between the chosen servers and the others. Links that are already cut stay cut.</p>${checkboxes(frame.servers, () => false)}`, {
     label: 'Partition',
     submit: (form) => player.act('PARTITION', checkedServers(form)),
   });

@@ -23,11 +23,10 @@ function sceneGuide(player, { id, title, steps }) {
       <div class="toolbar"><button @click=${() => player.start({ scene: id })}>Restart the scene</button></div>
     </section>`;
   }
-  const index = Math.max(0, steps.findLastIndex((step) => step.at <= player.position));
+  const index = steps.findLastIndex((step) => step.at <= player.position);
   const [previous, current, next] = [steps[index - 1], steps[index], steps[index + 1]];
-  if (!current) return nothing;
   const underWay = player.stopAt !== null;
-  const back = player.position > current.at ? current : previous;
+  const back = current && player.position > current.at ? current : previous;
   const forward = () => {
     if (!next) player.play();
     else if (underWay) player.seek(next.at);
@@ -35,9 +34,9 @@ function sceneGuide(player, { id, title, steps }) {
   };
   return html`<section class="card guide" aria-label="Guide">
     <div aria-live="polite">
-      <p class="eyebrow">${title} · step ${index + 1} of ${steps.length}</p>
-      <h2>${current.title}</h2>
-      <p>${current.text}</p>
+      <p class="eyebrow">${title}${current ? ` · step ${index + 1} of ${steps.length}` : ''}</p>
+      <h2>${current?.title ?? 'Before the first step'}</h2>
+      <p>${current?.text ?? 'The script is setting up the scene. Next plays on to step 1.'}</p>
     </div>
     <div class="toolbar">
       <button aria-disabled=${!back} @click=${() => back && player.seek(back.at)}>Back</button>

@@ -96,7 +96,7 @@ function serverActions(player, frame, server) {
     </div>
     <span>Raft</span>
     <div class="toolbar">
-      ${button('Time out', 'TIME_OUT', follows)}${button('Snapshot', 'SNAPSHOT', running)}
+      ${button('Time out', 'TIME_OUT', follows && member !== 'learner')}${button('Snapshot', 'SNAPSHOT', running)}
       ${member === 'learner' ? button('Promote', 'PROMOTE', true) : button('Make leader', 'TRANSFER', follows && member === 'voter')}
       ${member === 'not a member' ? button('Add as learner', 'ADD_LEARNER', true) : button('Remove', 'REMOVE', true)}
     </div>

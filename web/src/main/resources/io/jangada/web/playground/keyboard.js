@@ -1,5 +1,6 @@
 // The keyboard shortcuts.
 /** @import { Player } from './player.js' */
+import { membership } from './labels.js';
 
 /**
  * @param {Player} player
@@ -23,7 +24,7 @@ export function onShortcut(player, event) {
     w: () => actOnServer('WRITE'),
     r: () => actOnServer('READ'),
     s: () => actOnServer(server?.condition === 'RUNNING' ? 'STOP' : 'RESTART'),
-    t: () => actOnServer('TIME_OUT'),
+    t: () => server && player.frame && membership(server, player.frame) !== 'learner' && actOnServer('TIME_OUT'),
     u: () => player.undo(),
     ...Object.fromEntries(servers.map(({ name }, i) => [i + 1, () => player.selectServer(name)])),
   };

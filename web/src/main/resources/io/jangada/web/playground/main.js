@@ -44,4 +44,4 @@ async function start(session) {
   else await player.start({});
 }
 
-fetchSession().then(start, () => render(html`<main><p class="notice danger" role="alert">The playground process does not answer. Start it again, and reload this page.</p></main>`, root));
+fetchSession().then(start, () => render(html`<main><p class="notice danger" role="alert">The playground process does not respond. Start it again, and reload this page.</p></main>`, root));

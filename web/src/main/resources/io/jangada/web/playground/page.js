@@ -37,7 +37,7 @@ function header(player) {
     <label class="scenes">Scene
       <select @change=${chooseScene}>
         ${player.file ? html`<option disabled .selected=${live(true)}>Opened file</option>` : nothing}
-        ${[{ id: '', title: 'Free play' }, ...player.session.scenes].map(({ id, title }) => html`<option value=${id} .selected=${id === player.run?.scene}>${title}</option>`)}
+        ${[{ id: '', title: 'Free play' }, ...player.session.scenes].map(({ id, title }) => html`<option value=${id} .selected=${live(id === player.run?.scene)}>${title}</option>`)}
       </select>
     </label>
     <div class="toolbar">
@@ -72,7 +72,7 @@ function notices(player, frame) {
     player.onChange();
   };
   return html`
-    ${player.disconnected ? html`<p class="notice warning" role="alert">The playground process does not answer. Start it again with
+    ${player.disconnected ? html`<p class="notice warning" role="alert">The playground process does not respond. Start it again with
       <code>jangada playground</code> on the same port, and carry on: the run is kept in this page.</p>` : nothing}
     ${player.error ? html`<p class="notice danger user-text" role="alert">${player.error} <button class="small" @click=${dismiss}>Dismiss</button></p>` : nothing}
     ${frame?.violation ? html`<p class="notice danger user-text" role="alert"><b>Invariant ${frame.violation.invariant} is violated:</b> ${frame.violation.sentence}.</p>` : nothing}`;

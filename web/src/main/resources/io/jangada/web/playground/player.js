@@ -273,7 +273,11 @@ export class Player {
     const limit = this.stopAt ?? this.end;
     const position = Math.min(limit, this.position + Math.ceil((elapsedMillis * 1000) / this.slowdown));
     if (!source.windows.get(position)) {
-      this.#enqueue('The run cannot continue', () => this.#show(source, position));
+      // The position stays until the next advance, because the user may pause during the load.
+      this.#enqueue('The run cannot continue', async () => {
+        await source.windows.load(position);
+        this.disconnected = false;
+      });
       return;
     }
     const violation = this.timeline?.frames.find((frame) => frame.violation && frame.at > this.position && frame.at <= position);

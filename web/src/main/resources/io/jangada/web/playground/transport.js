@@ -39,7 +39,7 @@ export function transport(player, frame) {
       <input type="range" aria-label="Time" aria-valuetext=${where} min="0" max=${Math.ceil(horizon / unit)} .value=${live(String(Math.ceil(position / unit)))}
         @input=${(/** @type {Event} */ event) => player.seek(Math.min(horizon, valueOf(event) * unit))} @change=${() => player.saveLink()}>
     </div>
-    <span class="clock number" data-position=${position}>${where}${file && frame.clockMicros > 0 ? ` · ${formatTime(frame.clockMicros)}` : ''}</span>
+    <span class="clock number" data-position=${position}>${where}${file && frame.clockMicros > 0 ? html`<span class="elapsed"> · ${formatTime(frame.clockMicros)}</span>` : ''}</span>
     <label class="speed">Speed
       <select @change=${(/** @type {Event} */ event) => (player.slowdown = valueOf(event))}>
         ${SLOWDOWNS.map((slowdown) => html`<option value=${slowdown} ?selected=${slowdown === player.slowdown}>${file ? `${50 / slowdown} steps/s` : slowdown === 1 ? 'real time' : `1/${slowdown}`}</option>`)}
