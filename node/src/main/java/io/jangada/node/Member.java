@@ -31,6 +31,7 @@ import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.MachinePosition;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
@@ -311,6 +312,12 @@ public final class Member<R> {
         @Override
         public void fsynced(long nanos) {
             latencies.onFsynced(nanos);
+        }
+
+        @Override
+        public boolean damaged(long first, long last, String where) {
+            inbox.report(new DriverInbox.EntriesDamaged(first, last, where));
+            return true;
         }
 
         @Override
@@ -762,6 +769,11 @@ public final class Member<R> {
     @Deprecated
     public boolean spaceShort() {
         return isDiskFull();
+    }
+
+    /** See {@link Node#setScrubPolicy}. A bare member scrubs only once this is called. */
+    public void setScrubPolicy(ScrubPolicy policy) {
+        journal.setScrubPolicy(Objects.requireNonNull(policy, "policy"));
     }
 
     /** See {@link Node#metrics}. */

@@ -18,6 +18,7 @@ import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.Probes;
@@ -265,6 +266,7 @@ public final class Node<R> implements AutoCloseable {
                         versions,
                         true);
         member.stopRoutineWakes();
+        member.setScrubPolicy(ScrubPolicy.DEFAULT);
         PartThreads threads = new PartThreads("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->
                 threads.start(
@@ -628,6 +630,14 @@ public final class Node<R> implements AutoCloseable {
     /** Returns a live view of this member's queue depths and latencies, for monitoring. */
     public NodeMetrics metrics() {
         return member.metrics();
+    }
+
+    /**
+     * Sets how the member reads its log back to find damage; {@link ScrubPolicy#DEFAULT} until this
+     * is called. Any thread may call it.
+     */
+    public void setScrubPolicy(ScrubPolicy policy) {
+        member.setScrubPolicy(policy);
     }
 
     /** Returns this member's counters and gauges, for monitoring. */

@@ -74,6 +74,36 @@ public final class NodeMetrics {
         return snapshotWorker.newestBytes();
     }
 
+    /** Returns the number of log entries that are damaged and not repaired yet. */
+    public int damagedEntries() {
+        return driver.repairs().damagedCount();
+    }
+
+    /** Returns the number of log entries that the member has found damaged since it started. */
+    public long damagedEntriesFound() {
+        return driver.repairs().foundCount();
+    }
+
+    /** Returns the number of damaged entries of which the member has stored an intact copy. */
+    public long entriesRepaired() {
+        return driver.repairs().repairedCount();
+    }
+
+    /** Returns whether the member applies nothing until a peer's snapshot repairs its state. */
+    public boolean awaitsRepairSnapshot() {
+        return driver.repairs().awaitsSnapshot();
+    }
+
+    /** Returns the bytes of the log that scrubbing has read since the member started. */
+    public long scrubbedBytes() {
+        return journal.scrubbedBytes();
+    }
+
+    /** Returns the number of complete passes of scrubbing over the log. */
+    public long scrubPasses() {
+        return journal.scrubPasses();
+    }
+
     /**
      * Adds a listener for latency samples, unless it is already added. The member takes samples
      * only while it has a listener.

@@ -4,6 +4,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 
 import java.util.List;
 
@@ -31,4 +32,7 @@ public interface Observer {
      * @param outputs the step's outputs, in order
      */
     void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs);
+
+    /** Like {@link #stepped}, for a step of {@link Raft#repair}. */
+    default void repaired(Raft raft, RepairInput input, List<Output> outputs) {}
 }

@@ -27,6 +27,7 @@ public final class Raft {
     private final ReadRules reads;
     private final TransferRules transfers;
     private final MembershipRules membership;
+    private final RepairRules repairs;
 
     /**
      * Creates a server, initially a follower, from its recovered state.
@@ -66,6 +67,7 @@ public final class Raft {
         replication = new ReplicationRules(state, reads);
         transfers = new TransferRules(state);
         membership = new MembershipRules(state, replication);
+        repairs = new RepairRules(state);
     }
 
     /**
@@ -79,6 +81,22 @@ public final class Raft {
         dispatch(input);
         if (state.role instanceof Leader leader) {
             membership.advance(leader);
+        }
+        return state.finishStep();
+    }
+
+    /**
+     * Like {@link #step}, for an event from the repair of a damaged log.
+     *
+     * @throws IllegalStateException if the input names an entry that should be suspect and is not
+     */
+    public List<Output> repair(RepairInput input) {
+        switch (input) {
+            case RepairInput.Restored(long index, int size, Members configuration) ->
+                    repairs.onRestored(index, size, configuration);
+            case RepairInput.Trusted(long index) -> state.log.trustUpTo(index);
+            case RepairInput.Missing(long term, long index, var absentAt) ->
+                    repairs.onMissing(term, index, absentAt);
         }
         return state.finishStep();
     }

@@ -1,6 +1,10 @@
 package io.jangada.raft;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -149,6 +153,13 @@ final class RaftLog {
     Members membersAt(long index) {
         Map.Entry<Long, Members> latest = configurations.floorEntry(index);
         return latest == null ? baseMembers : latest.getValue();
+    }
+
+    /** The configuration in effect at {@code index}, and all later ones. */
+    List<Members> configurationsSince(long index) {
+        List<Members> all = new ArrayList<>(configurations.tailMap(index, false).values());
+        all.add(membersAt(index));
+        return all;
     }
 
     /** The index of the configuration in effect, or the base if that entry is compacted. */
@@ -436,6 +447,27 @@ final class RaftLog {
             baseMembers = snapshot.members();
         }
         return recovered;
+    }
+
+    /** Records the size and the configuration of a suspect entry that was obtained again. */
+    void restoreSuspect(long index, int size, @Nullable Members configuration) {
+        requireSuspect(index);
+        sizes.put(index, size);
+        if (configuration != null) {
+            configurations.put(index, configuration);
+        }
+    }
+
+    /** Ends the suspicion of the entries up to {@code index}. */
+    void trustUpTo(long index) {
+        requireSuspect(index);
+        suspectFrom = index < lastIndex ? index + 1 : NONE;
+    }
+
+    private void requireSuspect(long index) {
+        Check.that(
+                !isPrefixLost() && index >= suspectFrom && index <= lastIndex,
+                "only a suspect entry can be restored or trusted");
     }
 
     boolean hasSuspectEntries() {

@@ -248,7 +248,7 @@ final class RaftState {
      * Switches to the latest configuration in the log if an append, a truncation or a snapshot has
      * changed it.
      */
-    private void reconfigure() {
+    void reconfigure() {
         if (log.members().equals(members)) {
             return;
         }

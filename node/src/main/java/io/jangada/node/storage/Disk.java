@@ -29,6 +29,14 @@ public interface Disk extends AutoCloseable {
     int read(String file, long position, ByteBuffer target) throws IOException;
 
     /**
+     * Like {@link #read}, but reads the storage device instead of the page cache where that is
+     * possible.
+     */
+    default int readUncached(String file, long position, ByteBuffer target) throws IOException {
+        return read(file, position, target);
+    }
+
+    /**
      * Creates {@code file}, replacing any file of that name, and fills it with {@code bytes} zeros
      * that are really written (not sparse). Does not fsync.
      */

@@ -51,6 +51,7 @@ public final class FileDisk implements Disk {
 
     private final Path directory;
     private final FileAttribute<?>[] attributes;
+    private final DirectReader directReader = new DirectReader();
 
     /**
      * Open files. Concurrent because all lanes share the map, although they use different files.
@@ -156,6 +157,12 @@ public final class FileDisk implements Disk {
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
         return readFully(channel(file), position, target);
+    }
+
+    @Override
+    public int readUncached(String file, long position, ByteBuffer target) throws IOException {
+        int count = directReader.read(directory.resolve(file), position, target);
+        return count >= 0 ? count : read(file, position, target);
     }
 
     /** Reads until {@code target} is full or the file ends; returns the number of bytes read. */

@@ -20,6 +20,9 @@ final class FileWindow {
     private final BitSet unreadable = new BitSet();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private int start;
+    private int readBytes = READ_BYTES;
+    private boolean uncached;
+    private long bytesRead;
 
     /** Covers the first {@code bytesMax} bytes of the file, or all of it if it is shorter. */
     FileWindow(Disk disk, String file, int bytesMax) throws IOException {
@@ -28,13 +31,31 @@ final class FileWindow {
         this.limit = (int) Math.min(bytesMax, disk.size(file));
     }
 
+    /** Covers the whole file, and reads at least {@code readBytes} at a time. */
+    static FileWindow cached(Disk disk, String file, int readBytes) throws IOException {
+        FileWindow window = new FileWindow(disk, file, Integer.MAX_VALUE);
+        window.readBytes = readBytes;
+        return window;
+    }
+
+    /** Like {@link #cached}, with {@link Disk#readUncached}. */
+    static FileWindow uncached(Disk disk, String file, int readBytes) throws IOException {
+        FileWindow window = cached(disk, file, readBytes);
+        window.uncached = true;
+        return window;
+    }
+
+    long bytesRead() {
+        return bytesRead;
+    }
+
     /**
      * Returns the position in {@link #bytes} of the {@code length} bytes at file offset {@code
      * offset}. May slide the window, which invalidates earlier positions.
      */
     int seek(int offset, int length) {
         if (offset < start || offset + length > start + buffer.limit()) {
-            load(offset, Math.min(Math.max(length, READ_BYTES), limit - offset));
+            load(offset, Math.min(Math.max(length, readBytes), limit - offset));
         }
         return offset - start;
     }
@@ -48,6 +69,7 @@ final class FileWindow {
             buffer = ByteBuffer.allocate(length);
         }
         start = offset;
+        bytesRead += length;
         buffer.clear().limit(length);
         if (!read(offset, length)) {
             int end;
@@ -64,7 +86,11 @@ final class FileWindow {
     private boolean read(int offset, int length) {
         try {
             ByteBuffer part = buffer.slice(offset - start, length);
-            return disk.read(file, offset, part) == length;
+            int count =
+                    uncached
+                            ? disk.readUncached(file, offset, part)
+                            : disk.read(file, offset, part);
+            return count == length;
         } catch (IOException unread) {
             return false;
         }

@@ -30,16 +30,16 @@ public record Finding(Effect effect, String what) {
                     "the unreadable data will be truncated and saved in a file aside-…; it is"
                             + " unknown whether it was acknowledged";
             case SUSPECT ->
-                    "the corrupt entry keeps its index, and the member will not vote until a leader"
-                            + " has sent the entry again";
+                    "the corrupt entry keeps its index, and the member will fetch it from another"
+                            + " member";
             case MENDED -> "the corrupt copy will be rewritten from the intact one";
             case IGNORED -> "the corrupt data will be skipped; no log entry is lost";
             case UNUSED ->
                     "the snapshot will be set aside; the member will use the previous snapshot or"
                             + " download one from a peer";
             case AWAITED ->
-                    "the member will download a snapshot from a peer, and will not vote until it"
-                            + " has one";
+                    "the member will download a snapshot from a peer, and serves no clients until"
+                            + " it has one";
             case REFUSED -> "the member will refuse to start";
         };
     }
@@ -70,10 +70,7 @@ public record Finding(Effect effect, String what) {
          * acknowledged.
          */
         ASIDE,
-        /**
-         * The entry keeps its index and term, and the member does not vote until a leader has sent
-         * it again.
-         */
+        /** The entry keeps its index and term until another member has sent it again. */
         SUSPECT,
         /** The corrupt copy is rewritten from the intact one. */
         MENDED,
@@ -81,9 +78,7 @@ public record Finding(Effect effect, String what) {
         IGNORED,
         /** The snapshot is set aside and not used. */
         UNUSED,
-        /**
-         * The member waits for a snapshot from another member and does not vote until it arrives.
-         */
+        /** The member waits for a snapshot from another member. */
         AWAITED,
         /** The member refuses to start. */
         REFUSED

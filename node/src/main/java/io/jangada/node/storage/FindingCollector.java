@@ -19,4 +19,8 @@ final class FindingCollector {
     List<String> lines() {
         return all.stream().map(Finding::what).toList();
     }
+
+    void addAll(FindingCollector others) {
+        all.addAll(others.all);
+    }
 }

@@ -20,9 +20,9 @@ import java.util.function.LongSupplier;
  * may call the methods that report sizes and times, except {@link #recentBytes}, which reads state
  * of the Raft thread.
  *
- * <p>The journal is fail-stop. After the first failed write or fsync, or the first corrupt read, it
- * calls {@link Listener#failed} once and neither writes nor reports anything more. It never
- * retries.
+ * <p>The journal is fail-stop. After the first failed write or fsync, or a read of damage that the
+ * listener does not repair, it calls {@link Listener#failed} once and neither writes nor reports
+ * anything more. It never retries.
  */
 public final class Journal implements AutoCloseable {
     private final Disk disk;
@@ -30,6 +30,7 @@ public final class Journal implements AutoCloseable {
     private final RecoveryTailWriter.OpenedWal opened;
     private final WalEntryCache entryCache;
     private final SuspectEntries suspects;
+    private final RecoveredDamage damage;
     private final @Nullable MachinePosition machinePosition;
 
     /** The last index of the log, including suspect entries. */
@@ -48,16 +49,28 @@ public final class Journal implements AutoCloseable {
             Limits limits,
             RecoveryTailWriter.OpenedWal opened,
             Entries log,
-            long suspectFrom,
+            RecoveredDamage damage,
             @Nullable MachinePosition machinePosition) {
+        this.damage = damage;
         this.machinePosition = machinePosition;
         this.disk = disk;
         this.limits = limits;
         this.opened = opened;
         this.entryCache = new WalEntryCache(limits.recentBytesMax(), log.last());
-        this.suspects = new SuspectEntries(log, suspectFrom);
+        this.suspects = new SuspectEntries(log, damage.suspectFrom, damage.resendFrom);
         this.last = log.last();
     }
+
+    /**
+     * What recovery could not read.
+     *
+     * @param resendFrom the first index that is suspect for another reason than {@code entries}
+     */
+    record RecoveredDamage(
+            List<DamagedEntry> entries,
+            long suspectFrom,
+            long resendFrom,
+            @Nullable Manifest lostSnapshot) {}
 
     /** The number of an append or reset, and the lowest index that it changes. */
     private record QueuedWrite(long write, long firstIndex) {}
@@ -69,7 +82,11 @@ public final class Journal implements AutoCloseable {
             WalSegmentPreallocator preallocator,
             WalCompactor compactor,
             WalFetcher fetcher,
-            Snapshots snapshots) {}
+            Snapshots snapshots,
+            WalScrubber scrubber,
+            FailStopLatch latch,
+            Listener listener,
+            LongSupplier nanoTime) {}
 
     /**
      * Starts the journal. Must be called once, before any other method.
@@ -94,11 +111,29 @@ public final class Journal implements AutoCloseable {
                         nanoTime);
         WalFetcher fetcher =
                 new WalFetcher(
-                        disk, storageId, latch, listener, opened.entryIndex(), limits.fetchesMax());
+                        disk,
+                        storageId,
+                        latch,
+                        listener,
+                        opened.entryIndex(),
+                        opened.repairs(),
+                        limits.fetchesMax());
         Snapshots snapshots =
                 new Snapshots(
                         disk, storageId, latch, nanoTime, limits.chunkBytes(), opened.snapshots());
-        lanes = new Lanes(appender, votes, preallocator, compactor, fetcher, snapshots);
+        WalScrubber scrubber = new WalScrubber(disk, opened, listener, nanoTime);
+        lanes =
+                new Lanes(
+                        appender,
+                        votes,
+                        preallocator,
+                        compactor,
+                        fetcher,
+                        snapshots,
+                        scrubber,
+                        latch,
+                        listener,
+                        nanoTime);
         listener.due(Lane.PREPARE);
     }
 
@@ -117,6 +152,63 @@ public final class Journal implements AutoCloseable {
     public boolean recoveredFromCheckpoint() {
         Manifest newest = opened.snapshots().newest();
         return newest != null && opened.snapshots().filesOf(newest).checkpoint();
+    }
+
+    /** The damaged entries that {@link Recovery} found in the log, in ascending order. */
+    public List<DamagedEntry> recoveredDamage() {
+        return damage.entries;
+    }
+
+    /**
+     * The manifest of the snapshot that {@link Recovery} found {@linkplain Opening.Recovered#isLost
+     * lost}, if it is intact and the log continues from it; otherwise null.
+     */
+    public @Nullable Manifest lostSnapshot() {
+        return damage.lostSnapshot;
+    }
+
+    /** The first suspect index, or {@link Long#MAX_VALUE} if there is none. Raft thread only. */
+    public long firstSuspectIndex() {
+        return suspects.first();
+    }
+
+    /**
+     * Ends the suspicion of the entries up to {@code index}, as far as damaged entries are its only
+     * cause. Raft thread only.
+     *
+     * @return the last entry that was suspect and no longer is; 0 if there is none
+     */
+    public long trustUpTo(long index) {
+        return suspects.trustUpTo(index);
+    }
+
+    /**
+     * Stores intact copies of damaged entries, which {@link #fetch} returns from now on. The log
+     * must hold entries with these indexes and terms. Raft thread only.
+     *
+     * @param durable called on the thread of {@link Lane#PREPARE} once the copies are durable
+     * @return false, having stored nothing, while the previous copies are not durable yet
+     */
+    public boolean repair(Entries entries, List<Payload> payloads, Runnable durable) {
+        Check.that(entries.count() == payloads.size(), "each repaired entry needs one payload");
+        boolean added = opened.repairs().add(entries, payloads, durable);
+        lanes().listener().due(Lane.PREPARE);
+        return added;
+    }
+
+    /** Sets how {@link Lane#PREPARE} scrubs the log, which at first it does not. Any thread. */
+    public void setScrubPolicy(ScrubPolicy policy) {
+        lanes().scrubber().setPolicy(policy);
+    }
+
+    /** The bytes that scrubbing has read. */
+    public long scrubbedBytes() {
+        return lanes().scrubber().bytesRead();
+    }
+
+    /** The passes over the log that scrubbing has completed. */
+    public long scrubPasses() {
+        return lanes().scrubber().passes();
     }
 
     private Lanes lanes() {
@@ -174,7 +266,12 @@ public final class Journal implements AutoCloseable {
         trackQueuedWrite(write, entries.first());
         entryCache.append(write, entries, payloads, appender.persistedWrite());
         int repaired = suspects.countReplaced(entries);
-        boolean needsTruncation = entries.first() + repaired <= last && repaired < entries.count();
+        boolean needsTruncation =
+                entries.first() + repaired <= last
+                        && (repaired < entries.count() || entries.isEmpty());
+        if (needsTruncation) {
+            opened.repairs().truncateFrom(entries.first() + repaired);
+        }
         appender.append(write, entries, List.copyOf(payloads), needsTruncation ? repaired : -1);
         last = truncates && !needsTruncation ? Math.max(last, entries.last()) : entries.last();
         suspects.onAppended(entries, repaired);
@@ -195,6 +292,7 @@ public final class Journal implements AutoCloseable {
         trackQueuedWrite(write, index);
         entryCache.reset(index);
         suspects.reset(index);
+        opened.repairs().truncateFrom(0);
         last = index;
         lanes().appender().reset(write, index, term);
     }
@@ -345,9 +443,24 @@ public final class Journal implements AutoCloseable {
         return switch (lane) {
             case APPEND -> all.appender().doWork();
             case VOTE -> all.votes().doWork(all.appender().durableOrdinal());
-            case PREPARE -> prepare(all);
+            case PREPARE -> prepare(all) || maintain(all);
             case FETCH -> all.fetcher().doWork();
         };
+    }
+
+    /** Writes and deletes repaired copies, and scrubs the log when there is nothing else to do. */
+    private boolean maintain(Lanes all) {
+        if (all.latch().hasFailed()) {
+            return false;
+        }
+        try {
+            return opened.repairs()
+                            .doWork(opened.entryIndex().firstIndex(), all.nanoTime().getAsLong())
+                    || all.scrubber().doWork();
+        } catch (IOException failure) {
+            all.latch().fail("writing or deleting repaired entries failed", failure);
+            return false;
+        }
     }
 
     private static boolean prepare(Lanes all) {
@@ -421,6 +534,18 @@ public final class Journal implements AutoCloseable {
         /** A batch of the log is durable; its write and fsync took {@code nanos}. */
         default void fsynced(long nanos) {}
 
+        /**
+         * A read has found the entries {@code first} to {@code last} damaged. The log may have been
+         * truncated or compacted there since.
+         *
+         * @param where the file and the offset
+         * @return true if the listener sees to their {@linkplain Journal#repair repair}. Otherwise
+         *     a fetch of them fails the journal
+         */
+        default boolean damaged(long first, long last, String where) {
+            return false;
+        }
+
         /** {@code hardState}, or a later one, is durable. */
         void saved(HardState hardState);
 
@@ -443,8 +568,9 @@ public final class Journal implements AutoCloseable {
     public interface Fetched {
         /**
          * Delivers the entries, starting at the requested index, with one payload each. Both are
-         * empty if the log no longer holds the first entry. The caller must compare the terms with
-         * those in its Raft log, which may have been truncated and overwritten since the request.
+         * empty if the log no longer holds the first entry, or if it is damaged. The caller must
+         * compare the terms with those in its Raft log, which may have been truncated and
+         * overwritten since the request.
          */
         void fetched(Entries entries, List<Payload> payloads);
     }

@@ -90,7 +90,9 @@ final class LostRecordScanner {
         }
         scanner.mayHaveLostRecords |= scanner.hasGap();
         scanner.mayHaveLostRecords =
-                (scanner.mayHaveLostRecords && !logComplete) || replay.mayHideConfiguration();
+                (scanner.mayHaveLostRecords && !logComplete)
+                        || replay.mayHideConfiguration()
+                        || (logComplete && replay.mayLackConfiguration());
         return scanner;
     }
 

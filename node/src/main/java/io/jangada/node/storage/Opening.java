@@ -17,9 +17,9 @@ public sealed interface Opening {
      * @param identity the directory's identity, with the new boot epoch
      * @param log the entries that have not been compacted
      * @param prevTerm the term of the entry before {@code log}; 0 if that starts at index 1
-     * @param suspectFrom the first index of a corrupt last batch that may have been acknowledged,
-     *     as {@link io.jangada.raft.Start} expects it; {@code log.last() + 1} if there is none, and
-     *     {@code log.first() - 1} if the snapshot of the compacted entries is lost
+     * @param suspectFrom the first damaged entry that may have been acknowledged, as {@link
+     *     io.jangada.raft.Start} expects it; {@code log.last() + 1} if there is none, and {@code
+     *     log.first() - 1} if the snapshot of the compacted entries is lost
      * @param snapshot the newest usable snapshot, or null. Its last entry is in {@code log} or
      *     directly precedes it
      * @param warnings one line each, for the operator; empty after a clean shutdown

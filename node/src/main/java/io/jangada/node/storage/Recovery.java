@@ -216,6 +216,7 @@ public final class Recovery {
         return file.equals(IdentityFile.FILE)
                 || file.equals(VoteFile.FILE)
                 || SnapshotFiles.isSnapshotFile(file)
+                || RepairFiles.isRepairFile(file)
                 || WalLayout.segmentNumber(file) != null;
     }
 

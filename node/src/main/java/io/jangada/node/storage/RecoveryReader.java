@@ -22,7 +22,8 @@ final class RecoveryReader {
     private final Disk disk;
     private List<String> files;
     private final FindingCollector findings;
-    private final WalEntryIndex entryIndex = new WalEntryIndex();
+    private WalEntryIndex entryIndex = new WalEntryIndex();
+    private @Nullable RepairFiles repairs;
     private @Nullable MachinePosition machine;
     private @Nullable MetadataBlock identityBlock;
     private @Nullable IdentityFile identity;
@@ -155,6 +156,37 @@ final class RecoveryReader {
      */
     void readJournal(boolean alone, boolean forcingNewCluster)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        repairs = RepairFiles.find(disk, identity().content().storageId(), files);
+        FindingCollector found = new FindingCollector();
+        RecoveryException refusal = null;
+        try {
+            replayJournal(alone, forcingNewCluster, Long.MAX_VALUE, found);
+        } catch (RecoveryException refused) {
+            refusal = refused;
+        }
+        ReplayedDamage.Hole hole = replay().firstHole();
+        if (hole == null || (refusal == null && replay().mayHavePeers())) {
+            findings.addAll(found);
+            replay().reportDamage(findings);
+        } else {
+            // An inspection or a repair needs the log as it is before the first damaged entry.
+            try {
+                replayJournal(alone, forcingNewCluster, hole.ordinal(), findings);
+            } catch (RecoveryException atHole) {
+                throw refusal == null ? atHole : refusal;
+            }
+            throw new RecoveryException(
+                    hole.where() + ": corrupt in one read and intact in the next");
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    private void replayJournal(
+            boolean alone, boolean forcingNewCluster, long strictFrom, FindingCollector findings)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        entryIndex = new WalEntryIndex();
         IdentityFile.Content content = identity().content();
         WalBase base = identity().base();
         long voteWatermark = voteBlock == null ? 0 : vote().watermark();
@@ -167,7 +199,9 @@ final class RecoveryReader {
                         snapshotInventory().newestManifest,
                         base,
                         watermark,
+                        requireRead(repairs),
                         findings);
+        replayer.refuseDamageFrom(strictFrom);
         replay = replayer;
         WalSegmentBoundaries foundBoundaries = new WalSegmentBoundaries(base);
         boundaries = foundBoundaries;
@@ -192,6 +226,7 @@ final class RecoveryReader {
         if (pending == null) {
             return;
         }
+        replay().refuseDamageFrom(0);
         try {
             WalReplayer.ReplayedTail unused = replay().replayLast(pending);
         } catch (RecoveryException known) {
@@ -254,18 +289,16 @@ final class RecoveryReader {
             throw new RecoveryException(
                     why + "; put " + missing + " back, or restore the directory from a backup");
         }
-        if (log.suspectFrom() <= log.log().last()) {
+        // The core cannot hold back both a lost prefix and entries that it must not trust.
+        if (log.resendFrom() <= log.log().last()
+                || log.damagedEntries().stream().anyMatch(DamagedEntry::mayBeConfiguration)) {
             throw new RecoveryException(
                     why
                             + ", and its entries from index "
                             + log.suspectFrom()
                             + " on may be corrupt");
         }
-        findings.add(
-                Finding.Effect.AWAITED,
-                why
-                        + "; a snapshot from another member is awaited, and this member will not"
-                        + " vote until it arrives");
+        findings.add(Finding.Effect.AWAITED, why + "; a snapshot from another member is awaited");
         return source;
     }
 
@@ -293,7 +326,8 @@ final class RecoveryReader {
                 requireRead(boundaries),
                 snapshotInventory(),
                 source,
-                machine);
+                machine,
+                requireRead(repairs));
     }
 
     IdentityFile identity() {

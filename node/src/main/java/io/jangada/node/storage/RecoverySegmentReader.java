@@ -106,10 +106,16 @@ final class RecoverySegmentReader {
 
     private void scanSegment(String file, long number)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        WalSegment segment = WalSegmentScan.readHeader(disk, number, storageId);
+        WalSegment inferred = inferIfHeaderCorrupt(file, number);
+        WalSegment segment =
+                inferred == null ? WalSegmentScan.readHeader(disk, number, storageId) : inferred;
         FileWindow window = WalSegmentScan.window(disk, segment);
         if (WalSegmentScan.isBlank(disk, segment, window)) {
-            blank.add(segment);
+            if (inferred == null) {
+                blank.add(segment);
+            } else {
+                obsolete.add(file);
+            }
             return;
         }
         WalSegmentScan scan =
@@ -124,10 +130,25 @@ final class RecoverySegmentReader {
         if (last != null) {
             replaySealed(last, scan.firstOrdinal() - 1);
         }
+        replay.recoverChain(scan);
         boundaries.beginSegment(number, replay.position(), usedBytes);
         usedBytes = 0;
         replay.raiseWatermark(scan.durableOrdinal());
         last = scan;
+    }
+
+    private @Nullable WalSegment inferIfHeaderCorrupt(String file, long number)
+            throws IOException, MetadataBlock.NewerFormatException {
+        if (MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0) != null) {
+            return null;
+        }
+        WalSegment inferred = SegmentGeometry.infer(disk, number, storageId);
+        if (inferred != null) {
+            findings.add(
+                    Finding.Effect.IGNORED,
+                    file + " at offset 0: the segment header is corrupt; no entry is lost");
+        }
+        return inferred;
     }
 
     private void replaySealed(WalSegmentScan scan, long end) throws IOException, RecoveryException {
@@ -173,15 +194,12 @@ final class RecoverySegmentReader {
             WalSegmentScan scan,
             List<WalReplayer.KeptRecord> kept) {
         for (WalReplayer.KeptRecord record : kept) {
-            WalRecordHeader header = record.header();
-            if (header != null) {
-                entryIndex.addRecord(
-                        scan.segment.number,
-                        record.type(),
-                        record.index(),
-                        header.offset(),
-                        header.end());
-            }
+            entryIndex.addRecord(
+                    scan.segment.number,
+                    record.type(),
+                    record.index(),
+                    record.offset(),
+                    record.end());
             boundaries.addRecord(record.type(), record.index(), record.term());
         }
     }
@@ -190,8 +208,7 @@ final class RecoverySegmentReader {
     static int end(List<WalReplayer.KeptRecord> kept) {
         int end = 0;
         for (WalReplayer.KeptRecord record : kept) {
-            WalRecordHeader header = record.header();
-            end = header == null ? end : Math.max(end, header.end());
+            end = Math.max(end, record.end());
         }
         return end;
     }

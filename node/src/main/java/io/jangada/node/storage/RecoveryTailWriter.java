@@ -49,7 +49,8 @@ final class RecoveryTailWriter {
             long voteSequence,
             WalEntryIndex entryIndex,
             WalSegmentBoundaries boundaries,
-            SnapshotInventory snapshots) {}
+            SnapshotInventory snapshots,
+            RepairFiles repairs) {}
 
     /** One record to be written. */
     record TailRecord(WalRecordType type, long index, long term, Bytes payload) {}

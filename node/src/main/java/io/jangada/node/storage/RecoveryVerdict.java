@@ -16,7 +16,12 @@ enum RecoveryVerdict {
     TRUNCATE_AND_SAVE,
     /** Keep the index and term until a leader resends the entry: it may have been acknowledged. */
     SUSPECT,
-    /** Refuse to start: durable data that may have been acknowledged is corrupt. */
+    /**
+     * Keep the index and term of a record that was fsynced and is corrupt. If the log needs its
+     * entry, a peer has to supply that, and a member without peers refuses to start.
+     */
+    DAMAGED,
+    /** Refuse to start: the record belongs to another history. */
     REFUSE;
 
     /**
@@ -45,7 +50,7 @@ enum RecoveryVerdict {
             return KEEP;
         }
         if (!pastWatermark) {
-            return REFUSE; // a later fsync proves that this record was once intact
+            return DAMAGED; // a later fsync proves that this record was once intact
         }
         if (!identifier) {
             return TRUNCATE; // one fsync covers record and identifier, so it never completed

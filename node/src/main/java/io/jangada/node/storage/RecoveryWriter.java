@@ -36,6 +36,7 @@ final class RecoveryWriter {
     private final RecoverySource source;
     private final @Nullable NewCluster newCluster;
     private final @Nullable MachinePosition machine;
+    private final RepairFiles repairs;
 
     /** A blank segment that is left for the next start. */
     private @Nullable WalSegment reserve;
@@ -66,6 +67,7 @@ final class RecoveryWriter {
         this.snapshotInventory = found.snapshotInventory;
         this.source = found.source;
         this.machine = found.machine;
+        this.repairs = found.repairs;
         this.newCluster = newCluster;
         this.snapshot = source == RecoverySource.LOST ? null : snapshotInventory.newest();
     }
@@ -87,7 +89,8 @@ final class RecoveryWriter {
             WalSegmentBoundaries boundaries,
             SnapshotInventory snapshotInventory,
             RecoverySource source,
-            @Nullable MachinePosition machine) {}
+            @Nullable MachinePosition machine,
+            RepairFiles repairs) {}
 
     /** The vote as it was read. */
     record Vote(MetadataBlock block, HardState hardState) {}
@@ -116,6 +119,7 @@ final class RecoveryWriter {
                         disk, storageId(), entryIndex, boundaries, segment, limits.batchBytesMax());
         WalReplayer.ChainPosition end = RecoveryTailWriter.write(target, kept.before(), items);
         identity.registerSegment(reserve == null ? segment.number : reserve.number, end.ordinal());
+        repairs.retain(log);
         deleteObsoleteFiles(kept);
         if (newCluster != null) {
             findings.add(Finding.Effect.NOTED, forcedClusterWarning());
@@ -130,9 +134,10 @@ final class RecoveryWriter {
                         sequence,
                         entryIndex,
                         boundaries,
-                        snapshotInventory);
+                        snapshotInventory,
+                        repairs);
         return new Opening.Recovered(
-                new Journal(disk, limits, opened, log, replay.suspectFrom(), machine),
+                new Journal(disk, limits, opened, log, recoveredDamage(log), machine),
                 identity.content().identity(),
                 hardState,
                 log,
@@ -140,6 +145,19 @@ final class RecoveryWriter {
                 source == RecoverySource.LOST ? log.first() - 1 : replay.suspectFrom(),
                 snapshot,
                 findings.lines());
+    }
+
+    private Journal.RecoveredDamage recoveredDamage(Entries log) {
+        if (source != RecoverySource.LOST) {
+            return new Journal.RecoveredDamage(
+                    replay.damagedEntries(), replay.suspectFrom(), replay.resendFrom(), null);
+        }
+        Manifest lost = snapshotInventory.newestManifest;
+        return new Journal.RecoveredDamage(
+                replay.damagedEntries(),
+                log.last() + 1,
+                log.last() + 1,
+                lost != null && replay.continuesFrom(lost) ? lost : null);
     }
 
     /**
@@ -154,6 +172,7 @@ final class RecoveryWriter {
             replay.reset(snapshot);
         } else {
             snapshotCoversSuspects = replay.clearSuspicionUpTo(snapshot);
+            replay.dropDamageUpTo(snapshot);
         }
     }
 
@@ -307,9 +326,12 @@ final class RecoveryWriter {
         }
         WalSegmentScan scan = segments.last();
         int live = RecoverySegmentReader.end(all.subList(0, proven));
+        // A damaged record cannot be copied.
+        boolean intact =
+                all.subList(0, proven).stream().allMatch(record -> record.header() != null);
         if (scan == null
                 || proven == 0
-                || live - scan.segment.recordsStart() <= limits.segmentBytes() / 4) {
+                || (intact && live - scan.segment.recordsStart() <= limits.segmentBytes() / 4)) {
             return new TailSplit(all, lastSegmentStart, 0);
         }
         RecoverySegmentReader.indexRecords(entryIndex, boundaries, scan, all.subList(0, proven));
@@ -341,11 +363,11 @@ final class RecoveryWriter {
         } else if (snapshotCoversSuspects) {
             items.add(
                     new RecoveryTailWriter.TailRecord(
-                            WalRecordType.SUSPECT, replay.suspectFrom(), 0, Bytes.EMPTY));
-        } else if (tail.saveFromOffset() >= 0 && replay.suspectFrom() <= replay.log().last()) {
+                            WalRecordType.SUSPECT, replay.resendFrom(), 0, Bytes.EMPTY));
+        } else if (tail.saveFromOffset() >= 0 && replay.resendFrom() <= replay.log().last()) {
             items.add(
                     new RecoveryTailWriter.TailRecord(
-                            WalRecordType.SUSPECT, replay.suspectFrom(), 0, Bytes.EMPTY));
+                            WalRecordType.SUSPECT, replay.resendFrom(), 0, Bytes.EMPTY));
         }
         return items;
     }

@@ -13,8 +13,27 @@ import io.jangada.raft.Entries;
 final class SuspectEntries {
     private Entries remaining;
 
-    SuspectEntries(Entries log, long suspectFrom) {
-        remaining = log.from(suspectFrom);
+    /** From this index on, only a leader's resend ends the suspicion. */
+    private long resendFrom;
+
+    SuspectEntries(Entries log, long suspectFrom, long resendFrom) {
+        this.remaining = log.from(suspectFrom);
+        this.resendFrom = resendFrom;
+    }
+
+    /** The first suspect index, or {@link Long#MAX_VALUE}. */
+    long first() {
+        return remaining.isEmpty() ? Long.MAX_VALUE : remaining.first();
+    }
+
+    /** See {@link Journal#trustUpTo}. */
+    long trustUpTo(long index) {
+        long trusted = Math.min(Math.min(index, resendFrom - 1), remaining.last());
+        if (trusted < first()) {
+            return 0;
+        }
+        remaining = remaining.from(trusted + 1);
+        return trusted;
     }
 
     /**
@@ -46,6 +65,7 @@ final class SuspectEntries {
     void onAppended(Entries sent, int repaired) {
         if (repaired > 0 && repaired == sent.count()) {
             remaining = remaining.from(sent.last() + 1);
+            resendFrom = remaining.first(); // A replacement hides the later records from reads.
         } else if (sent.first() <= remaining.last()) {
             remaining = Entries.none(sent.last() + 1);
         }

@@ -249,6 +249,9 @@ final class WalAppender {
                     && batch.add(WalRecordType.RESET, index, request.resetTerm, Bytes.EMPTY);
         }
         long first = request.entries.first();
+        if (request.payloads.isEmpty() && request.truncateBefore == 0) {
+            return batch.add(WalRecordType.TRUNCATE, first - 1, 0, Bytes.EMPTY);
+        }
         for (; request.next < request.payloads.size(); request.next++) {
             long index = first + request.next;
             if (request.truncateBefore == request.next) {

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class WalEntryIndex {
     /** A run ends after this many bytes, so that a lookup skips few entries. */
-    private static final int RUN_BYTES_MAX = 16 << 10;
+    static final int RUN_BYTES_MAX = 16 << 10;
 
     private long[] firstIndexes = new long[64];
     private long[] segmentNumbers = new long[64];
@@ -40,7 +40,21 @@ final class WalEntryIndex {
      * The entries {@code first} to {@code last}, stored contiguously in segment {@code number} from
      * {@code offset} on.
      */
-    record Run(long first, long last, long number, int offset) {}
+    record Run(long first, long last, long number, int offset) {
+        /** Says where the run starts, for a message about one of its entries. */
+        String describe() {
+            return WalLayout.segmentFile(number) + " at or after offset " + offset;
+        }
+    }
+
+    /** The first entry that the segments hold, or the index after the last one. */
+    synchronized long firstIndex() {
+        return count == 0 ? last + 1 : firstIndexes[0];
+    }
+
+    synchronized long lastIndex() {
+        return last;
+    }
 
     /**
      * Adds a batch that was just written, given as the first {@code records} elements of the

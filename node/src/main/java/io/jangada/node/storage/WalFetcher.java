@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
@@ -27,6 +29,7 @@ final class WalFetcher {
     private final FailStopLatch latch;
     private final Journal.Listener listener;
     private final WalEntryIndex entryIndex;
+    private final RepairFiles repairs;
     private final ArrayBlockingQueue<Request> requests;
     private ByteBuffer chunk = ByteBuffer.allocateDirect(READ_BYTES);
     private boolean reading;
@@ -38,7 +41,9 @@ final class WalFetcher {
             FailStopLatch latch,
             Journal.Listener listener,
             WalEntryIndex entryIndex,
+            RepairFiles repairs,
             int requestsMax) {
+        this.repairs = repairs;
         this.disk = disk;
         this.storageId = storageId;
         this.latch = latch;
@@ -137,21 +142,18 @@ final class WalFetcher {
         }
         String file = WalLayout.segmentFile(runs.getFirst().number());
         if (failure != null) {
-            latch.fail("read of " + file + " at offset " + offset + " failed", failure);
+            String what = "read of " + file + " at offset " + offset + " failed";
+            salvage(request, runs.getFirst(), what, failure);
             return;
         }
         chunk.flip();
         ParseStop stop = parse(request, runs, offset);
         if (request.payloads.isEmpty() && stop.reason != StopReason.ENOUGH) {
             if (stop.reason == StopReason.CORRUPT || isAtEndOfFile()) {
-                latch.fail(
-                        file
-                                + " at offset "
-                                + stop.offset
-                                + ": entry "
-                                + request.first
-                                + " is corrupt",
-                        new IOException("checksum mismatch"));
+                String what =
+                        "%s at offset %d: entry %d is corrupt"
+                                .formatted(file, stop.offset, request.first);
+                salvage(request, runs.getFirst(), what, new IOException("checksum mismatch"));
                 return;
             }
             read(request, runs, stop.offset, stop.bytes);
@@ -159,6 +161,52 @@ final class WalFetcher {
         }
         request.finish();
         listener.due(Lane.FETCH);
+    }
+
+    /**
+     * Ends a request whose first run cannot be read as a whole. It takes each entry from its own
+     * record or from its repaired copy, and reports the damage if the first entry has neither.
+     */
+    private void salvage(Request request, WalEntryIndex.Run run, String what, IOException cause) {
+        NavigableMap<Long, RepairFiles.Entry> intact = readIntactEntries(run);
+        while (request.next() <= Math.min(run.last(), request.last)) {
+            RepairFiles.Entry entry = intact.get(request.next());
+            entry = entry == null ? repairs.read(request.next(), false) : entry;
+            if (entry == null || !request.wants(entry.payload().size())) {
+                break;
+            }
+            request.add(entry.term(), entry.payload());
+        }
+        if (request.payloads.isEmpty() && !entryIndex.isCompacted(run.number())) {
+            Long nextIntact = intact.higherKey(request.first);
+            long last = nextIntact == null ? run.last() : nextIntact - 1;
+            if (!listener.damaged(request.first, last, run.describe())) {
+                latch.fail(what, cause);
+                return;
+            }
+        }
+        request.finish();
+        listener.due(Lane.FETCH);
+    }
+
+    private NavigableMap<Long, RepairFiles.Entry> readIntactEntries(WalEntryIndex.Run run) {
+        NavigableMap<Long, RepairFiles.Entry> intact = new TreeMap<>();
+        FileWindow window;
+        try {
+            String file = WalLayout.segmentFile(run.number());
+            window = FileWindow.cached(disk, file, 2 * WalEntryIndex.RUN_BYTES_MAX);
+        } catch (IOException unreadable) {
+            return intact;
+        }
+        for (WalRecordHeader header : WalRunReader.intactEntries(window, run, storageId)) {
+            // The window may have moved on, so the payload is verified again before it is copied.
+            Payload.Kind kind = header.type().kind();
+            if (kind != null && WalRunReader.hasIntactPayload(window, header)) {
+                Payload payload = new Payload(kind, WalRunReader.payload(window, header));
+                intact.put(header.index(), new RepairFiles.Entry(header.term(), payload));
+            }
+        }
+        return intact;
     }
 
     /** Whether the last read hit the end of the file. */
@@ -211,8 +259,11 @@ final class WalFetcher {
         if (header.index() != request.next()) {
             return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
         }
-        Payload.Kind kind = kind(header.type());
-        if (kind == null || !request.wants(header.length())) {
+        Payload.Kind kind = header.type().kind();
+        if (kind == null) {
+            return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
+        }
+        if (!request.wants(header.length())) {
             return new ParseStop(StopReason.ENOUGH, header.offset(), 0);
         }
         int total = WalRecordHeader.recordBytes(header.length());
@@ -227,14 +278,5 @@ final class WalFetcher {
         Bytes bytes = Bytes.copyOf(chunk.slice(at, header.length()));
         request.add(header.term(), new Payload(kind, bytes));
         return null;
-    }
-
-    private static Payload.@Nullable Kind kind(WalRecordType type) {
-        return switch (type) {
-            case NO_OP -> Payload.Kind.NO_OP;
-            case COMMAND -> Payload.Kind.COMMAND;
-            case CONFIGURATION -> Payload.Kind.CONFIGURATION;
-            case TRUNCATE, MARK, FAULTY, SUSPECT, RESET -> null;
-        };
     }
 }

@@ -44,6 +44,16 @@ enum WalRecordType {
         return this == NO_OP || this == COMMAND || this == CONFIGURATION || this == FAULTY;
     }
 
+    /** The kind of the entry that a record of this type holds; null if it holds none. */
+    Payload.@Nullable Kind kind() {
+        return switch (this) {
+            case NO_OP -> Payload.Kind.NO_OP;
+            case COMMAND -> Payload.Kind.COMMAND;
+            case CONFIGURATION -> Payload.Kind.CONFIGURATION;
+            case TRUNCATE, MARK, FAULTY, SUSPECT, RESET -> null;
+        };
+    }
+
     static @Nullable WalRecordType of(int code) {
         return switch (code) {
             case 1 -> NO_OP;

@@ -28,6 +28,9 @@ final class WalReplayer {
     private static final String TORN =
             "torn write in the last batch, with no evidence of an fsync: ";
 
+    /** The chained checksum after a corrupt record. Any record may follow it. */
+    private static final int UNKNOWN_CHAIN = 0;
+
     private final boolean startedAlone;
     private final boolean forcingNewCluster;
     private final @Nullable Manifest snapshot;
@@ -38,7 +41,15 @@ final class WalReplayer {
     private long lastOrdinal;
     private @Nullable WalSegmentScan lastSegment;
     private int chain;
-    private boolean chainKnown = true;
+
+    private final RepairFiles repairs;
+    private final ReplayedDamage damage = new ReplayedDamage();
+
+    /** Records before this ordinal may lack a name, because their entries were inferred. */
+    private long inferredBefore;
+
+    /** From this ordinal on, damage that the log needs ends the replay. */
+    private long strictFrom = Long.MAX_VALUE;
 
     private long[] terms = new long[1024];
     private int[] sizes = new int[1024];
@@ -46,7 +57,10 @@ final class WalReplayer {
     private long baseTerm;
     private int count;
     private final TreeMap<Long, Members> configurations = new TreeMap<>();
+
+    /** The entries from this index on are suspect until a leader resends them, damaged or not. */
     private long suspectFrom = Long.MAX_VALUE;
+
     private long bootEpoch;
     private long voteSequence;
 
@@ -69,7 +83,9 @@ final class WalReplayer {
             @Nullable Manifest newestManifest,
             WalBase begin,
             long durableWatermark,
+            RepairFiles repairs,
             FindingCollector findings) {
+        this.repairs = repairs;
         this.startedAlone = startedAlone;
         this.forcingNewCluster = forcingNewCluster;
         this.snapshot = snapshot;
@@ -92,6 +108,8 @@ final class WalReplayer {
      * @param chain the chained checksum including this record
      * @param size the entry's payload size; 0 if the record is not an entry
      * @param header null if the record is corrupt
+     * @param offset the record's offset in its segment
+     * @param end the offset after it
      */
     record KeptRecord(
             long ordinal,
@@ -100,7 +118,9 @@ final class WalReplayer {
             long term,
             int size,
             int chain,
-            @Nullable WalRecordHeader header) {
+            @Nullable WalRecordHeader header,
+            int offset,
+            int end) {
         /** The payload to write when the record is copied into a new segment. */
         Bytes payload(WalSegmentScan scan) throws IOException {
             if (header != null) {
@@ -134,7 +154,7 @@ final class WalReplayer {
             throws IOException, RecoveryException {
         List<KeptRecord> kept = new ArrayList<>();
         while (lastOrdinal < end) {
-            kept.add(keep(scan, lastOrdinal + 1, false));
+            keepProven(scan, lastOrdinal + 1, end, kept);
         }
         return kept;
     }
@@ -149,6 +169,7 @@ final class WalReplayer {
             boolean pastWatermark = ordinal > durableWatermark;
             switch (verdict(scan, ordinal, pastWatermark)) {
                 case KEEP, REFUSE -> kept.add(keep(scan, ordinal, pastWatermark));
+                case DAMAGED -> keepProven(scan, ordinal, durableWatermark, kept);
                 case TRUNCATE -> {
                     warn(
                             Finding.Effect.TORN,
@@ -194,10 +215,19 @@ final class WalReplayer {
                 found != null,
                 found != null && found.intact(),
                 scan.hasIdentifierFrom(ordinal),
-                found != null && (!chainKnown || found.header().previousChain() == chain),
+                found != null && continuesChain(found.header()),
                 pastWatermark,
                 doubtful && TornWriteDetector.isTorn(scan, ordinal),
                 doubtful && isAlone(scan, ordinal));
+    }
+
+    /**
+     * The MARK that recovery wrote after a corrupt record stays valid if that is readable again.
+     */
+    private boolean continuesChain(WalRecordHeader header) {
+        return header.previousChain() == chain
+                || chain == UNKNOWN_CHAIN
+                || (header.previousChain() == UNKNOWN_CHAIN && header.type() == WalRecordType.MARK);
     }
 
     /**
@@ -262,15 +292,26 @@ final class WalReplayer {
                     describe(scan, ordinal) + ": its identifier describes a different record");
         }
         chain = WalLayout.chain(header.crc(), found.payloadCrc());
-        chainKnown = true;
+
         int size = header.type().isEntry() ? header.length() : 0;
         if (header.type() == WalRecordType.FAULTY) {
             size = header.length() == 4 ? found.firstOrdinal() : 0;
         }
         KeptRecord kept =
                 new KeptRecord(
-                        ordinal, header.type(), header.index(), header.term(), size, chain, header);
+                        ordinal,
+                        header.type(),
+                        header.index(),
+                        header.term(),
+                        size,
+                        chain,
+                        header,
+                        header.offset(),
+                        header.end());
         apply(scan, kept);
+        if (kept.type() == WalRecordType.FAULTY) {
+            damage.addPlaceholder(toHole(kept, null, false, describe(scan, ordinal)));
+        }
         if (kept.type() == WalRecordType.CONFIGURATION) {
             configurations.put(kept.index(), decode(kept.payload(scan), describe(scan, ordinal)));
         }
@@ -303,25 +344,148 @@ final class WalReplayer {
         WalRecordType type = entry ? WalRecordType.FAULTY : metadata.type();
         int size = entry && metadata.type() != WalRecordType.FAULTY ? metadata.length() : 0;
         KeptRecord kept =
-                new KeptRecord(ordinal, type, metadata.index(), metadata.term(), size, 0, null);
+                new KeptRecord(
+                        ordinal,
+                        type,
+                        metadata.index(),
+                        metadata.term(),
+                        size,
+                        UNKNOWN_CHAIN,
+                        null,
+                        metadata.offset(),
+                        metadata.end());
         apply(scan, kept);
-        chainKnown = false;
+        damage.addPlaceholder(toHole(kept, null, false, describe(scan, ordinal)));
+        chain = UNKNOWN_CHAIN;
         return kept;
+    }
+
+    /**
+     * Keeps a record that is known to have been fsynced, as are all up to {@code provenOrdinal}.
+     */
+    private void keepProven(
+            WalSegmentScan scan, long ordinal, long provenOrdinal, List<KeptRecord> kept)
+            throws IOException, RecoveryException {
+        if (verdict(scan, ordinal, false) != RecoveryVerdict.DAMAGED) {
+            kept.add(keep(scan, ordinal, false));
+            return;
+        }
+        String where = describe(scan, ordinal);
+        WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
+        if (metadata != null) {
+            kept.add(keepDamaged(scan, ordinal, metadata, metadata.type(), where));
+            return;
+        }
+        int offset = WalRecordMetadata.offset(scan, ordinal);
+        if (ordinal >= inferredBefore) {
+            UnnamedRecords unnamed =
+                    UnnamedRecords.infer(
+                            scan, ordinal, provenOrdinal, lastIndex(), termAt(lastIndex()));
+            if (unnamed == null || ordinal >= strictFrom) {
+                throw notReplayable(where);
+            }
+            inferredBefore = unnamed.nextOrdinal();
+            while (lastIndex() < unnamed.lastIndex()) {
+                WalRecordMetadata entry =
+                        new WalRecordMetadata(
+                                WalRecordType.COMMAND,
+                                lastIndex() + 1,
+                                termAt(lastIndex()),
+                                0,
+                                offset);
+                kept.add(keepDamaged(scan, ordinal, entry, null, where));
+            }
+        }
+        // What else the record held has no effect on the log.
+        WalRecordMetadata nothing = new WalRecordMetadata(WalRecordType.MARK, 0, 0, 0, offset);
+        kept.add(keepDamaged(scan, ordinal, nothing, null, where));
+    }
+
+    /**
+     * Applies what is known of a corrupt record.
+     *
+     * @param knownType null if {@code metadata} was inferred, so that its type and size are made up
+     */
+    private KeptRecord keepDamaged(
+            WalSegmentScan scan,
+            long ordinal,
+            WalRecordMetadata metadata,
+            @Nullable WalRecordType knownType,
+            String where)
+            throws RecoveryException {
+        boolean placeholder = metadata.type() == WalRecordType.FAULTY;
+        if (ordinal >= strictFrom
+                && metadata.type().kind() != null
+                && metadata.index() > snapshotIndex()
+                && repairedCopy(metadata.index(), metadata.term()) == null) {
+            throw notReplayable(where);
+        }
+        KeptRecord kept =
+                new KeptRecord(
+                        ordinal,
+                        metadata.type(),
+                        metadata.index(),
+                        metadata.term(),
+                        metadata.type().kind() == null ? 0 : metadata.length(),
+                        UNKNOWN_CHAIN,
+                        null,
+                        metadata.offset(),
+                        knownType == null ? metadata.offset() : metadata.end());
+        apply(scan, kept);
+        chain = UNKNOWN_CHAIN;
+        ReplayedDamage.Hole hole = toHole(kept, knownType, !placeholder, where);
+        if (placeholder) {
+            damage.addPlaceholder(hole);
+        } else {
+            damage.addHole(hole);
+        }
+        return kept;
+    }
+
+    private static RecoveryException notReplayable(String where) {
+        return new RecoveryException(where + ": corrupt or missing, although it had been fsynced");
+    }
+
+    /**
+     * Describes a corrupt record that was just applied. A repaired copy takes its entry's place.
+     */
+    private ReplayedDamage.Hole toHole(
+            KeptRecord kept, @Nullable WalRecordType knownType, boolean wasDurable, String where)
+            throws RecoveryException {
+        DamagedEntry entry = null;
+        if (kept.type().isEntry()) {
+            Payload copy = repairedCopy(kept.index(), kept.term());
+            if (copy == null) {
+                boolean mayBeConfiguration =
+                        knownType != WalRecordType.COMMAND && knownType != WalRecordType.NO_OP;
+                entry =
+                        new DamagedEntry(
+                                kept.index(), kept.term(), wasDurable, mayBeConfiguration, where);
+            } else {
+                sizes[(int) (kept.index() - base) - 1] = copy.size();
+                if (copy.kind() == Payload.Kind.CONFIGURATION) {
+                    configurations.put(kept.index(), decode(copy.bytes(), where));
+                }
+            }
+        }
+        return new ReplayedDamage.Hole(kept.ordinal(), knownType, entry, where);
+    }
+
+    private @Nullable Payload repairedCopy(long index, long term) {
+        RepairFiles.Entry copy = repairs.read(index, false);
+        return copy != null && copy.term() == term ? copy.payload() : null;
     }
 
     private void apply(WalSegmentScan scan, KeptRecord kept) throws RecoveryException {
         switch (kept.type()) {
-            case NO_OP, COMMAND, CONFIGURATION -> {
+            case NO_OP, COMMAND, CONFIGURATION, FAULTY -> {
                 if (kept.index() <= lastIndex()) {
                     replaceSuspect(scan, kept);
                 } else {
                     add(scan, kept);
                 }
             }
-            case FAULTY -> {
-                add(scan, kept);
-                suspectFrom = Math.min(suspectFrom, kept.index());
-            }
+
             case TRUNCATE -> {
                 require(scan, kept, kept.index() >= base && kept.index() <= lastIndex());
                 truncateAfter(kept.index());
@@ -338,6 +502,7 @@ final class WalReplayer {
                 require(scan, kept, kept.index() > 0 && kept.term() > 0);
                 count = 0;
                 configurations.clear();
+                damage.truncateAfter(0);
                 base = kept.index();
                 baseTerm = kept.term();
                 suspectFrom = Long.MAX_VALUE;
@@ -351,6 +516,7 @@ final class WalReplayer {
     void truncateAfter(long index) {
         count = (int) (index - base);
         configurations.tailMap(index, false).clear();
+        damage.truncateAfter(index);
         suspectFrom = suspectFrom > lastIndex() ? Long.MAX_VALUE : suspectFrom;
     }
 
@@ -379,10 +545,11 @@ final class WalReplayer {
 
     /** Applies a leader's resend of the first suspect entry; the entries after it stay suspect. */
     private void replaceSuspect(WalSegmentScan scan, KeptRecord kept) throws RecoveryException {
-        require(scan, kept, kept.index() == suspectFrom && kept.index() > base);
+        require(scan, kept, kept.index() <= suspectFrom && kept.index() > base);
         int at = (int) (kept.index() - base) - 1;
         require(scan, kept, kept.term() == terms[at]);
         sizes[at] = kept.size();
+        damage.onReplaced(kept.index());
         suspectFrom = kept.index() < lastIndex() ? kept.index() + 1 : Long.MAX_VALUE;
     }
 
@@ -431,6 +598,14 @@ final class WalReplayer {
         return lastSegment;
     }
 
+    /** Takes the checksum chain from the next record, if a corrupt record has left it unknown. */
+    void recoverChain(WalSegmentScan next) {
+        WalSegmentScan.ScannedRecord found = next.find(lastOrdinal + 1);
+        if (chain == UNKNOWN_CHAIN && found != null) {
+            chain = found.header().previousChain();
+        }
+    }
+
     ChainPosition position() {
         return new ChainPosition(lastOrdinal, chain);
     }
@@ -467,6 +642,7 @@ final class WalReplayer {
         base = snapshot.index();
         baseTerm = snapshot.term();
         count = 0;
+        damage.truncateAfter(0);
         configurations.clear();
         suspectFrom = Long.MAX_VALUE;
     }
@@ -482,10 +658,78 @@ final class WalReplayer {
         return suspect;
     }
 
+    /** Starts the log after the last damaged entry that {@code snapshot} covers, if any. */
+    void dropDamageUpTo(Manifest snapshot) {
+        long last = damage.dropUpTo(snapshot.index());
+        if (last > base) {
+            int dropped = (int) (last - base);
+            baseTerm = termAt(last);
+            base = last;
+            count -= dropped;
+            System.arraycopy(terms, dropped, terms, 0, count);
+            System.arraycopy(sizes, dropped, sizes, 0, count);
+            configurations.headMap(last, true).clear();
+        }
+    }
+
+    /** From {@code ordinal} on, a damaged entry that no snapshot covers ends the replay. */
+    void refuseDamageFrom(long ordinal) {
+        strictFrom = Math.min(strictFrom, ordinal);
+    }
+
+    /** The first fsynced record whose entry the log needs and lacks; null if there is none. */
+    ReplayedDamage.@Nullable Hole firstHole() {
+        return damage.firstHoleAfter(snapshotIndex());
+    }
+
+    /** Whether another member may have a copy of a damaged entry. A learner may. */
+    boolean mayHavePeers() throws RecoveryException {
+        Members members = members();
+        return !forcingNewCluster
+                && (!isAlone() || (members != null && !members.learners().isEmpty()));
+    }
+
+    /** Whether a damaged entry may be a later configuration than {@link #members}. */
+    boolean mayLackConfiguration() {
+        return damage.after(latestConfigurationIndex()).stream()
+                .anyMatch(DamagedEntry::mayBeConfiguration);
+    }
+
+    private long latestConfigurationIndex() {
+        long inLog = configurations.isEmpty() ? 0 : configurations.lastKey();
+        return newestManifest == null ? inLog : Math.max(inLog, newestManifest.index());
+    }
+
+    /** The damaged entries that no snapshot covers. */
+    List<DamagedEntry> damagedEntries() {
+        return damage.after(snapshotIndex());
+    }
+
+    void reportDamage(FindingCollector to) {
+        damage.report(snapshotIndex(), to);
+    }
+
+    /** Whether the log holds the last entry of {@code manifest}, or starts directly after it. */
+    boolean continuesFrom(Manifest manifest) {
+        long index = manifest.index();
+        return index >= base && index <= lastIndex() && termAt(index) == manifest.term();
+    }
+
+    private long snapshotIndex() {
+        return snapshot == null ? 0 : snapshot.index();
+    }
+
+    private long termAt(long index) {
+        return index == base ? baseTerm : terms[(int) (index - base) - 1];
+    }
+
     /** Whether this member is known to be the only voter. */
     private boolean isAlone() throws RecoveryException {
         if (forcingNewCluster || mayHideConfiguration()) {
             return forcingNewCluster;
+        }
+        if (damage.hasConfigurationAfter(latestConfigurationIndex())) {
+            return false;
         }
         Members members = members();
         if (members == null || members.voters().isEmpty()) {
@@ -514,6 +758,11 @@ final class WalReplayer {
 
     /** The first suspect index, or the index after the end of the log. */
     long suspectFrom() {
+        return Math.min(resendFrom(), damage.firstAfter(snapshotIndex()));
+    }
+
+    /** Like {@link #suspectFrom}, without the entries that an intact copy would repair. */
+    long resendFrom() {
         return Math.min(suspectFrom, lastIndex() + 1);
     }
 }

@@ -116,7 +116,7 @@ final class WalSegmentScan {
                 return false;
             }
         }
-        return window.nextUnreadable(0) < 0;
+        return window.nextUnreadable(MetadataBlock.BYTES) < 0;
     }
 
     /** The position of the first non-zero byte from {@code from} on, or {@code to}. */

@@ -30,6 +30,14 @@ final class CommitDispatcher<R> {
     private long unappliedBytes;
     private boolean fetching;
 
+    private final DamagedEntries damaged;
+
+    /** {@link DamagedEntries#reports} when the latest disk read began. */
+    private long damageReportsAtFetch;
+
+    /** Whether the state machine lacks the state that the next entry applies to. */
+    private boolean paused;
+
     /**
      * The number of snapshots that have replaced log entries. It identifies outdated disk reads.
      */
@@ -42,7 +50,9 @@ final class CommitDispatcher<R> {
             DriverInbox inbox,
             Config config,
             LongUnaryOperator termAt,
+            DamagedEntries damaged,
             long index) {
+        this.damaged = damaged;
         this.termAt = termAt;
         this.commitIndex = index;
         this.dispatchedIndex = index;
@@ -59,10 +69,26 @@ final class CommitDispatcher<R> {
 
     /** Called when a snapshot replaces all entries up to {@code index}. */
     void onRestored(long index) {
-        commitIndex = index;
+        paused = false;
+        commitIndex = Math.max(commitIndex(), index);
         dispatchedIndex = index;
         restoreCount = restoreCount() + 1;
         fetching = false;
+    }
+
+    /**
+     * Passes nothing on until a snapshot is restored. The entries up to {@code index} are
+     * committed.
+     */
+    void awaitRestore(long index) {
+        paused = true;
+        commitIndex = index;
+        dispatchedIndex = index;
+    }
+
+    /** The last index that the applier was given, as an entry or in a snapshot. */
+    long dispatchedIndex() {
+        return dispatchedIndex;
     }
 
     long restoreCount() {
@@ -80,6 +106,7 @@ final class CommitDispatcher<R> {
      */
     void dispatch(long durableIndex) {
         while (!fetching
+                && !paused
                 && dispatchedIndex < commitIndex
                 && unappliedBytes < config.applyBytesMax()) {
             long first = dispatchedIndex + 1;
@@ -88,7 +115,7 @@ final class CommitDispatcher<R> {
             List<Payload> cached = journal.cached(first, last);
             if (cached != null) {
                 passToApplier(first, cached);
-            } else if (first > durableIndex || !fetch(first, last)) {
+            } else if (first > durableIndex || damaged.get(first) != null || !fetch(first, last)) {
                 break;
             }
         }
@@ -100,6 +127,7 @@ final class CommitDispatcher<R> {
      */
     private boolean fetch(long first, long last) {
         long before = restoreCount;
+        damageReportsAtFetch = damaged.reports();
         fetching =
                 journal.fetch(
                         first,
@@ -120,6 +148,10 @@ final class CommitDispatcher<R> {
      */
     void onFetched(DriverInbox.FetchedToApply event) {
         if (event.restoreCount() != restoreCount) {
+            return;
+        }
+        if (event.found().isEmpty() && damaged.reports() != damageReportsAtFetch) {
+            fetching = false; // The entry is read again once it is repaired.
             return;
         }
         Entries read = event.read();

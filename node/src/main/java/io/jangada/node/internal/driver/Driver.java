@@ -37,6 +37,7 @@ import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Refusal;
+import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
@@ -79,6 +80,7 @@ public final class Driver<R> implements Part {
     private final LeaderFailureDetector failureDetector;
     private final AdaptiveProposalLimit proposalLimit;
     private final SnapshotCoordinator<R> snapshots;
+    private final RepairCoordinator repairs;
     private final SlowDiskDetector slowDisk;
     private final ProposalForwarder<R> forwarder;
     private final ProposalBatcher batcher = new ProposalBatcher();
@@ -122,6 +124,7 @@ public final class Driver<R> implements Part {
         this.applier = dependencies.applier();
         this.stop = dependencies.stop();
         this.sender = new MessageSender(dependencies.transport(), journal, inbox, config);
+        DamagedEntries damaged = new DamagedEntries();
         this.commitDispatcher =
                 new CommitDispatcher<>(
                         journal,
@@ -129,6 +132,7 @@ public final class Driver<R> implements Part {
                         inbox,
                         config,
                         raft::term,
+                        damaged,
                         dependencies.snapshot().lastIncludedIndex());
         this.latencies = dependencies.latencies();
         this.applyRequests = dependencies.applyRequests();
@@ -192,6 +196,22 @@ public final class Driver<R> implements Part {
                         removedMembers,
                         membershipChanges::onCommitted);
         this.readmission = new ReadmissionGate(dependencies.transport().bootGuard(), raft);
+        RepairPeers peers =
+                new RepairPeers(config, raft, applier.state(), versions, readmission, sender);
+        this.repairs =
+                new RepairCoordinator(
+                        new RepairCoordinator.Collaborators(
+                                raft,
+                                journal,
+                                inbox,
+                                damaged,
+                                peers,
+                                readmission,
+                                snapshots,
+                                commitDispatcher,
+                                this::step,
+                                this::stepRepair),
+                        config.core().electionTimeoutMin());
         planRebase(dependencies.forced());
         this.status = raft.status();
         this.members = raft.members();
@@ -323,7 +343,11 @@ public final class Driver<R> implements Part {
             return false;
         }
         if (ticked && !holdsElectionTimer()) {
-            boolean mayCampaign = readmission.mayVote() && !slowDisk.isSlow() && !isDiskFull();
+            boolean mayCampaign =
+                    readmission.mayVote()
+                            && !slowDisk.isSlow()
+                            && !isDiskFull()
+                            && !repairs.isBlocked();
             failureDetector.poll(now, mayCampaign, this::step);
         }
         if (ticked
@@ -352,6 +376,9 @@ public final class Driver<R> implements Part {
         if (worked || ticked) {
             if (isCaughtUpLeader()) {
                 versionRaiser.raiseIfAllowed(now, raft.members(), this::proposeNodeCommand);
+            }
+            if (!snapshots.isRebasing()) {
+                repairs.update(now);
             }
             sender.flush();
             finishTurn(now, ticked);
@@ -441,11 +468,16 @@ public final class Driver<R> implements Part {
     private void reviewLeadership(long now) {
         boolean diskFull = isDiskFull();
         slowDisk.update(now, journal.writeInFlightNanos(now), raft.status());
-        boolean diskHealthy = !diskFull && !slowDisk.isSlow();
+        boolean damaged = repairs.shouldHandOver(now);
+        boolean diskHealthy = !diskFull && !damaged && !slowDisk.isSlow();
         transfers.transferIfDiskBad(
-                diskFull || slowDisk.shouldTransfer(), diskHealthy, now, raft, this::transfer);
+                diskFull || damaged || slowDisk.shouldTransfer(),
+                diskHealthy,
+                now,
+                raft,
+                this::transfer);
         transfers.transferToHigherPriority(now, raft, this::transfer);
-        if (slowDisk.shouldStepDown()) {
+        if (repairs.checkLeadershipFutile(isLeader(), now) || slowDisk.shouldStepDown()) {
             // The core treats this like a lost quorum: it steps down so that another member can
             // lead.
             step(new Input.QuorumSilent(), List.of());
@@ -477,6 +509,7 @@ public final class Driver<R> implements Part {
             }
             case DriverInbox.VersionsAdvertised(var peer, var support) -> {
                 versions.onAdvertised(peer, support, members);
+                repairs.onConnected(peer, turnNanos);
                 failureDetector.onConnectionAccepted(peer);
                 versionRaiser.onConnectionChanged(peer);
             }
@@ -498,6 +531,7 @@ public final class Driver<R> implements Part {
                     snapshots.onCaptured(taken, raft, clock.now());
             case DriverInbox.DurableEvent durable ->
                     snapshots.onDurableEvent(durable, raft, clock.now());
+            case DriverInbox.RepairEvent repair -> repairs.onEvent(repair);
             case DriverInbox.SnapshotWritten(var index) ->
                     snapshots.onWritten(index, raft, this::step);
             case DriverInbox.SnapshotCorrupt(var where) -> snapshots.onCorrupt(where);
@@ -555,6 +589,7 @@ public final class Driver<R> implements Part {
     private boolean screenMessage(ServerId from, Message message, List<Payload> payloads) {
         if (!TermValidator.isPlausible(message, raft.durableTerm())
                 || snapshots.isRebasing()
+                || repairs.tryHandle(from, message, payloads, turnNanos)
                 || snapshots.tryHandle(from, message, payloads, raft, lastTickNanos)
                 || membershipChanges.tryHandle(
                         from, message, clock.now(), isLeader(), this::stepChange)) {
@@ -566,11 +601,12 @@ public final class Driver<R> implements Part {
                     !journal.full() && areValidCommands(payloads, journal.payloadBytesMax());
             case Message.AppendEntries append -> {
                 lagDetector.observeLeaderCommit(append.leaderCommit());
-                yield MembershipChanges.configurationsMatch(append, payloads);
+                yield MembershipChanges.configurationsMatch(append, payloads)
+                        && !repairs.takeFromLeader(from, append, payloads);
             }
             // A leader needs disk space for its first entry; without it, it could not even serve
             // reads.
-            case Message.TimeoutNow ignored -> !isDiskFull();
+            case Message.TimeoutNow ignored -> !isDiskFull() && !repairs.isBlocked();
             default -> true;
         };
     }
@@ -609,7 +645,17 @@ public final class Driver<R> implements Part {
         }
     }
 
-    private void execute(Output output, Input input, List<Payload> payloads) {
+    private void stepRepair(RepairInput input) {
+        recorder.interrupt();
+        List<Output> outputs = raft.repair(input);
+        observer.repaired(raft, input, outputs);
+        for (Output output : outputs) {
+            execute(output, null, List.of());
+        }
+    }
+
+    /** {@code input} is null for a step of a repair. */
+    private void execute(Output output, @Nullable Input input, List<Payload> payloads) {
         switch (output) {
             case Output.SaveHardState(var hardState) -> journal.save(hardState);
             case Output.Append append -> {
@@ -618,6 +664,7 @@ public final class Driver<R> implements Part {
                         append.entries(),
                         payloadsForAppend(append, input, payloads),
                         append.truncates());
+                repairs.onAppended(append.entries());
                 forwarder.onSent(true);
                 latencies.onAppended(append.entries().last(), raft);
             }
@@ -651,7 +698,12 @@ public final class Driver<R> implements Part {
                 transfers.onEnded(ticket, done ? status.leader() : null);
             }
             case Output.FetchSnapshot fetch -> snapshots.fetch(fetch);
-            case Output.Restore restore -> snapshots.restore(restore);
+            case Output.Restore restore -> {
+                if (restore.write() > 0) {
+                    repairs.onLogReset();
+                }
+                snapshots.restore(restore);
+            }
         }
     }
 
@@ -660,7 +712,7 @@ public final class Driver<R> implements Part {
      * is encoded here, and all other payloads came with the input.
      */
     private static List<Payload> payloadsForAppend(
-            Output.Append append, Input input, List<Payload> payloads) {
+            Output.Append append, @Nullable Input input, List<Payload> payloads) {
         if (append.noop()) {
             return List.of(Payload.NO_OP);
         }
@@ -795,6 +847,10 @@ public final class Driver<R> implements Part {
         reads.take(Long.MAX_VALUE).forEach(batch -> reads.complete(batch, failure));
         readDispatcher.removeAll().forEach(batch -> reads.complete(batch, failure));
         applier.removeExpiredReads(Long.MAX_VALUE).forEach(batch -> reads.complete(batch, failure));
+    }
+
+    public RepairCoordinator repairs() {
+        return repairs;
     }
 
     public VersionTracker versions() {

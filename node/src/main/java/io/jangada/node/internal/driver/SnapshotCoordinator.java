@@ -11,6 +11,7 @@ import io.jangada.node.internal.apply.DurableMachineAdapter;
 import io.jangada.node.internal.apply.MachineMismatchException;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.repair.RepairMessage.SnapshotResponse;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.storage.Journal;
@@ -84,6 +85,16 @@ final class SnapshotCoordinator<R> {
     /** The index of a downloaded snapshot that the core does not know of yet, or 0. */
     private long unregisteredIndex;
 
+    /** Whether the core has the position of a snapshot whose content is lost. */
+    private boolean stateLost;
+
+    private boolean adoptingLostSnapshot;
+
+    /** The state machine needs a peer's snapshot that includes this index; 0 if it needs none. */
+    private volatile long neededIndex;
+
+    private long repairCaptureNotBeforeNanos;
+
     /** A snapshot that waits until {@code term}, the current term when it was taken, is durable. */
     private record DeferredSnapshot(long index, Image image, long term, boolean checkpoint) {}
 
@@ -114,6 +125,7 @@ final class SnapshotCoordinator<R> {
                         : new SnapshotTransfers(
                                 config.snapshots(), journal, checkpointer, exporter, now);
         this.checkpointNotBeforeNanos = now;
+        this.repairCaptureNotBeforeNanos = now;
     }
 
     private boolean isDurable() {
@@ -143,7 +155,7 @@ final class SnapshotCoordinator<R> {
         if (requests.queue().size() == 0) {
             return;
         }
-        if (status.snapshotIndex() > status.commitIndex()) { // The snapshot was lost.
+        if (stateLost || status.snapshotIndex() > status.commitIndex()) { // The snapshot was lost.
             requests.completeAll(new SaveSnapshotOutcome.Refused(Reason.BEHIND));
             return;
         }
@@ -186,6 +198,9 @@ final class SnapshotCoordinator<R> {
         }
         Status status = raft.status();
         registerDownloaded(status, step);
+        if (stateLost) {
+            return;
+        }
         if (transfers != null && isDurable()) {
             transfers.tick(now, raft);
             boolean followerWaits = transfers.isCapturing() || lostFollower != null;
@@ -332,12 +347,73 @@ final class SnapshotCoordinator<R> {
     /** Returns the offer to send in place of the core's, or null to send none yet. */
     Message.@Nullable InstallSnapshot toOffer(
             ServerId to, Message.InstallSnapshot offer, Raft raft, long now) {
+        if (stateLost) {
+            return null;
+        }
         if (transfers == null || !isDurable()) {
             return offer;
         }
         Snapshot export =
                 offer.term() == raft.status().currentTerm() ? transfers.offer(to, raft, now) : null;
         return export == null ? null : new Message.InstallSnapshot(offer.term(), export);
+    }
+
+    /** Responds to a peer that needs a snapshot that includes {@code minIndex}. */
+    SnapshotResponse offerForRepair(long minIndex, Raft raft, long now) {
+        Status status = raft.status();
+        if (status.lastApplied() < Math.max(1, minIndex)) {
+            return new SnapshotResponse(null, false);
+        }
+        if (transfers != null && isDurable()) {
+            return new SnapshotResponse(transfers.offerForRepair(minIndex, now), true);
+        }
+        long index = status.snapshotIndex();
+        if (index >= Math.max(1, minIndex) && !replacingCorrupt) {
+            return new SnapshotResponse(
+                    new Snapshot(index, raft.term(index), raft.members(index)), false);
+        }
+        requestSnapshotForRepair(now);
+        return new SnapshotResponse(null, true);
+    }
+
+    /** Drops the log up to an applied entry that is damaged, once a snapshot includes it. */
+    void compactPast(long index, Raft raft, Consumer<Input> step, long now) {
+        if (index > raft.status().snapshotIndex() || replacingCorrupt) {
+            requestSnapshotForRepair(now);
+            return;
+        }
+        step.accept(new Input.Compact(index));
+        journal.compact(raft.status().firstLogIndex() - 1);
+    }
+
+    private void requestSnapshotForRepair(long now) {
+        if (!isWriting() && now - repairCaptureNotBeforeNanos >= 0) {
+            repairCaptureNotBeforeNanos = now + REPLACE_RETRY_NANOS;
+            applier.requestSnapshot();
+        }
+    }
+
+    /** Gives the core the position of the lost snapshot, and restores nothing. */
+    void continueWithoutState(Snapshot lost, Consumer<Input> step) {
+        adoptingLostSnapshot = true;
+        step.accept(new Input.SnapshotReceived(lost));
+        adoptingLostSnapshot = false;
+    }
+
+    boolean isStateLost() {
+        return stateLost;
+    }
+
+    /** Sets the damaged entry that a peer's snapshot has to replace; 0 for none. */
+    void needSnapshotFor(long index) {
+        if (!stateLost && index != neededIndex) {
+            neededIndex = index;
+        }
+    }
+
+    /** The index that a peer's snapshot has to include, or 0 if none is needed. Any thread. */
+    long neededIndex() {
+        return neededIndex;
     }
 
     /** Called when a term and vote have become durable. */
@@ -412,6 +488,13 @@ final class SnapshotCoordinator<R> {
      */
     void onDownloaded(Snapshot snapshot, Raft raft, Consumer<Input> step) {
         step.accept(new Input.SnapshotReceived(snapshot));
+        long index = snapshot.lastIncludedIndex();
+        if (neededIndex > 0
+                && index >= neededIndex
+                && index <= raft.status().commitIndex()
+                && (stateLost || index > commitDispatcher.dispatchedIndex())) {
+            restoreState(snapshot); // The log has these entries, so the core restores nothing.
+        }
         unregisteredIndex = snapshot.lastIncludedIndex();
         registerDownloaded(raft.status(), step);
     }
@@ -434,12 +517,24 @@ final class SnapshotCoordinator<R> {
     }
 
     void restore(Output.Restore output) {
-        replacingCorrupt = false;
         Snapshot snapshot = output.snapshot();
+        if (adoptingLostSnapshot) {
+            stateLost = true;
+            neededIndex = snapshot.lastIncludedIndex();
+            commitDispatcher.awaitRestore(snapshot.lastIncludedIndex());
+            return;
+        }
         long write = output.write();
         if (write > 0) {
             journal.reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         }
+        restoreState(snapshot);
+    }
+
+    private void restoreState(Snapshot snapshot) {
+        replacingCorrupt = false;
+        stateLost = false;
+        neededIndex = 0;
         commitDispatcher.onRestored(snapshot.lastIncludedIndex());
         retention.onRestored(snapshot.lastIncludedIndex());
         load(snapshot);

@@ -59,6 +59,11 @@ final class SnapshotTransfers {
     private final SnapshotExporter exporter;
     private final TreeMap<ServerId, Transfer> transfers = new TreeMap<>();
 
+    /** Whether a peer has asked for the export to repair its state, and when it last did. */
+    private boolean requestedForRepair;
+
+    private long requestedAtNanos;
+
     private boolean capturing;
     private long captureNotBeforeNanos;
     private @Nullable Snapshot export;
@@ -91,6 +96,26 @@ final class SnapshotTransfers {
         Transfer transfer = transfers.computeIfAbsent(follower, ignored -> new Transfer());
         transfer.heardAtNanos = now;
         transfer.needsSnapshot = true;
+        return exportIfReady(now);
+    }
+
+    /**
+     * Like {@link #offer}, for a peer that has asked for a snapshot that includes {@code minIndex}.
+     * This member need not lead.
+     */
+    @Nullable Snapshot offerForRepair(long minIndex, long now) {
+        if (export != null && export.lastIncludedIndex() < minIndex) {
+            if (isExportNeeded()) {
+                return null; // Another member is using it.
+            }
+            release();
+        }
+        requestedForRepair = true;
+        requestedAtNanos = now;
+        return exportIfReady(now);
+    }
+
+    private @Nullable Snapshot exportIfReady(long now) {
         if (export == null && !capturing && now - captureNotBeforeNanos >= 0) {
             capturing = true;
             checkpointer.requestExport();
@@ -120,7 +145,9 @@ final class SnapshotTransfers {
                     Level.WARNING,
                     "a follower needs a snapshot and cannot catch up, because"
                             + " StateMachine.snapshot() returned null");
-        } else if (transfers.isEmpty() || index == 0 || index < raft.status().firstLogIndex() - 1) {
+        } else if ((transfers.isEmpty() && !requestedForRepair)
+                || index == 0
+                || index < raft.status().firstLogIndex() - 1) {
             image.close();
         } else {
             Snapshot snapshot = new Snapshot(index, raft.term(index), raft.members(index));
@@ -160,6 +187,7 @@ final class SnapshotTransfers {
 
     /** Ends the transfers that are complete or abandoned, and releases an export that is no use. */
     void tick(long now, Raft raft) {
+        requestedForRepair &= now - requestedAtNanos < UNUSED_NANOS;
         if (transfers.isEmpty() && export == null) {
             return;
         }
@@ -205,7 +233,8 @@ final class SnapshotTransfers {
     }
 
     private boolean isExportNeeded() {
-        return transfers.values().stream().anyMatch(transfer -> transfer.needsSnapshot);
+        return requestedForRepair
+                || transfers.values().stream().anyMatch(transfer -> transfer.needsSnapshot);
     }
 
     private boolean isIgnored(long exportIndex) {

@@ -6,7 +6,10 @@ import io.jangada.node.internal.apply.NodeState;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +71,16 @@ public final class VersionTracker {
             allowed = Math.min(allowed, support == null ? unknown : support.allowed());
         }
         return allowed;
+    }
+
+    /** The latest advertisement of {@code server}, or null if it has made none. */
+    @Nullable VersionSupport advertisedBy(ServerId server) {
+        return advertised.get(server);
+    }
+
+    /** All servers that have made an advertisement, in the order of their ids. */
+    Set<ServerId> advertisers() {
+        return advertised.keySet();
     }
 
     /** Called after each turn of the driver. */

@@ -6,6 +6,7 @@ import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
@@ -92,6 +93,18 @@ public final class RaftEventLogger implements Observer {
                     info("saved a snapshot at index " + index + " in term " + role.term());
             case Input.Compact ignored -> compacted(raft.status().firstLogIndex());
             default -> {}
+        }
+    }
+
+    /** The driver logs why a repair made a leader step down. */
+    @Override
+    public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
+        for (Output output : outputs) {
+            switch (output) {
+                case Output.Changed next -> role = next;
+                case Output.Reconfigured(var next) -> reconfigured(next, raft.status());
+                default -> {}
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.repair.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -91,6 +92,24 @@ public final class DriverInbox implements Transport.Receiver {
 
     /** The export was dropped, and another may succeed. */
     public record ExportFailed(Snapshot snapshot) implements DurableEvent {}
+
+    /** An event of the repair of a damaged log. */
+    public sealed interface RepairEvent extends Event {}
+
+    /** A read has found these entries damaged; {@code where} names the file and the offset. */
+    public record EntriesDamaged(long first, long last, String where) implements RepairEvent {}
+
+    /** The result of reading damaged entries a second time; usually empty. */
+    public record OwnCopyRead(Entries read, List<Payload> payloads) implements RepairEvent {}
+
+    /** Intact copies of damaged entries are durable; {@code source} says where they came from. */
+    public record CopiesPersisted(Entries entries, List<Payload> payloads, String source)
+            implements RepairEvent {}
+
+    /** Entries read from the WAL for a peer whose own are damaged. */
+    public record FetchedForPeer(
+            ServerId to, RepairMessage.EntryRequest request, Entries read, List<Payload> payloads)
+            implements RepairEvent {}
 
     /** This member's own snapshot at {@code index} is durable. */
     public record SnapshotWritten(long index) implements Event {}

@@ -122,6 +122,13 @@ public final class FlightRecorder implements RaftStepper, Part {
         return outputs;
     }
 
+    /** The format has no record for a repair, so the next step starts from a copy of the state. */
+    @Override
+    public void interrupt() {
+        remainingBytes = 0;
+        steps = -1;
+    }
+
     /**
      * Encodes the input and starts a new half if it does not fit. Returns null if the input is
      * skipped.

@@ -14,4 +14,7 @@ public interface RaftStepper {
 
     /** Returns and throws exactly what {@link Raft#step} does. */
     List<Output> step(Raft raft, Input input);
+
+    /** The core is about to change in a way that {@link #step} does not see. */
+    default void interrupt() {}
 }

@@ -1,0 +1,102 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.internal.repair.RepairMessage.SnapshotRequest;
+import io.jangada.node.internal.repair.RepairMessage.SnapshotResponse;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * Asks the peers for a snapshot while the log alone cannot bring the state machine up to date. It
+ * asks one at a time, because a peer may have to read its whole state to make one. Owned by the
+ * driver.
+ */
+final class SnapshotRequester {
+    /** A peer that leaves this many requests in a row without a promise is passed over. */
+    private static final int REQUESTS_MAX = 4;
+
+    private final Raft raft;
+    private final RepairPeers peers;
+    private final SnapshotCoordinator<?> snapshots;
+    private final long retryNanos;
+
+    private @Nullable ServerId source;
+    private int requestsLeft;
+    private long askedNanos;
+    private boolean promised;
+
+    SnapshotRequester(
+            Raft raft, RepairPeers peers, SnapshotCoordinator<?> snapshots, long retryNanos) {
+        this.raft = raft;
+        this.peers = peers;
+        this.snapshots = snapshots;
+        this.retryNanos = retryNanos;
+    }
+
+    /** Whether a peer is preparing or sending the snapshot. */
+    boolean isPromised() {
+        return promised;
+    }
+
+    void update(long now) {
+        if (snapshots.neededIndex() == 0) {
+            source = null;
+            promised = false;
+            return;
+        }
+        if (source != null && now - askedNanos < retryNanos) {
+            return;
+        }
+        if (source == null || requestsLeft == 0) {
+            source = nextSource();
+            requestsLeft = REQUESTS_MAX;
+            promised = false;
+        }
+        if (source != null) {
+            askedNanos = now;
+            requestsLeft--;
+            peers.send(source, new SnapshotRequest(snapshots.neededIndex()));
+        }
+    }
+
+    private @Nullable ServerId nextSource() {
+        List<ServerId> capable = peers.capable();
+        if (capable.isEmpty()) {
+            return null;
+        }
+        ServerId leader = raft.status().leader();
+        if (source == null) {
+            return leader != null && capable.contains(leader) ? leader : capable.getFirst();
+        }
+        return capable.get((capable.indexOf(source) + 1) % capable.size());
+    }
+
+    void onResponse(ServerId from, SnapshotResponse response) {
+        if (!from.equals(source) || snapshots.neededIndex() == 0) {
+            return;
+        }
+        Snapshot offer = response.offer();
+        promised = offer != null || response.preparing();
+        requestsLeft = promised ? REQUESTS_MAX : 0;
+        if (offer != null && isCommittedHere(offer)) {
+            snapshots.fetch(new Output.FetchSnapshot(from, offer));
+        }
+    }
+
+    /**
+     * A snapshot must not become durable before a term that has committed it, or the member could
+     * restart with it and follow an older leader.
+     */
+    private boolean isCommittedHere(Snapshot offer) {
+        Status status = raft.status();
+        return offer.lastIncludedIndex() >= snapshots.neededIndex()
+                && offer.lastIncludedIndex() <= status.commitIndex()
+                && raft.durableTerm() == status.currentTerm();
+    }
+}

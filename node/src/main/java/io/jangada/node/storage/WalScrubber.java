@@ -1,0 +1,127 @@
+package io.jangada.node.storage;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads the entries of the write-ahead log back from the storage device, at a limited rate, and
+ * reports those that are damaged (R18). Runs on {@link Lane#PREPARE}, which also deletes the files.
+ *
+ * <p>The volatile fields are written or read by other threads.
+ */
+final class WalScrubber {
+    private static final int STEP_BYTES = 256 << 10;
+    private static final int RUNS_MAX = 256;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** The lane is woken twice a second, so it may catch up for this long. */
+    private static final long BURST_NANOS = 1_000_000_000L;
+
+    private final Disk disk;
+    private final StorageId storageId;
+    private final WalEntryIndex entryIndex;
+    private final RepairFiles repairs;
+    private final Journal.Listener listener;
+    private final LongSupplier nanoTime;
+
+    private volatile ScrubPolicy policy = ScrubPolicy.OFF;
+    private volatile long bytesRead;
+    private volatile long passes;
+
+    private boolean inPass;
+    private long passEndedNanos;
+    private long nextStepNanos;
+    private long nextIndex;
+
+    /** A pass ends at the entry that was the last one when it began. */
+    private long lastIndex;
+
+    WalScrubber(
+            Disk disk,
+            RecoveryTailWriter.OpenedWal opened,
+            Journal.Listener listener,
+            LongSupplier nanoTime) {
+        this.disk = disk;
+        this.storageId = opened.storageId();
+        this.entryIndex = opened.entryIndex();
+        this.repairs = opened.repairs();
+        this.listener = listener;
+        this.nanoTime = nanoTime;
+        this.passEndedNanos = nanoTime.getAsLong(); // Recovery has just read everything.
+    }
+
+    void setPolicy(ScrubPolicy next) {
+        policy = next;
+    }
+
+    long bytesRead() {
+        return bytesRead;
+    }
+
+    long passes() {
+        return passes;
+    }
+
+    boolean doWork() {
+        ScrubPolicy current = policy;
+        if (current.interval().isZero()) {
+            return false;
+        }
+        long now = nanoTime.getAsLong();
+        if (!inPass && now - passEndedNanos >= current.interval().toNanos()) {
+            inPass = true;
+            nextIndex = 0;
+            lastIndex = entryIndex.lastIndex();
+            nextStepNanos = now;
+        }
+        if (!inPass || now - nextStepNanos < 0) {
+            return false;
+        }
+        nextIndex = Math.max(nextIndex, entryIndex.firstIndex());
+        List<WalEntryIndex.Run> runs = entryIndex.runs(nextIndex, RUNS_MAX);
+        if (runs.isEmpty() || nextIndex > lastIndex) {
+            inPass = false;
+            passEndedNanos = now;
+            passes = passes() + 1;
+            return false;
+        }
+        long bytes = scrub(runs);
+        bytesRead = bytesRead() + bytes;
+        long costNanos = (long) (bytes * NANOS_PER_SECOND / current.bytesPerSecond());
+        nextStepNanos = now - Math.min(now - nextStepNanos, BURST_NANOS) + costNanos;
+        return true;
+    }
+
+    /** Checks the first of {@code runs} and those close behind it; returns the bytes read. */
+    private long scrub(List<WalEntryIndex.Run> runs) {
+        WalEntryIndex.Run first = runs.getFirst();
+        FileWindow window;
+        try {
+            window = FileWindow.uncached(disk, WalLayout.segmentFile(first.number()), STEP_BYTES);
+        } catch (IOException unreadable) {
+            check(first, List.of());
+            return WalLayout.BLOCK;
+        }
+        for (WalEntryIndex.Run run : runs) {
+            if (run.number() != first.number()
+                    || run.offset() - first.offset() > STEP_BYTES - WalEntryIndex.RUN_BYTES_MAX) {
+                break;
+            }
+            check(run, WalRunReader.intactEntries(window, run, storageId));
+        }
+        return Math.max(window.bytesRead(), WalLayout.BLOCK);
+    }
+
+    private void check(WalEntryIndex.Run run, List<WalRecordHeader> intact) {
+        int next = 0;
+        for (long index = run.first(); index <= run.last(); index++) {
+            if (next < intact.size() && intact.get(next).index() == index) {
+                next++;
+            } else if (repairs.read(index, true) == null) {
+                boolean unused = listener.damaged(index, index, run.describe());
+            }
+        }
+        nextIndex = run.last() + 1;
+    }
+}
