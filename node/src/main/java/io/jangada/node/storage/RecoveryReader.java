@@ -273,6 +273,7 @@ final class RecoveryReader {
         RecoverySource source = log.chooseSource();
         String machineBehind = describeMachineBehind();
         if (source != RecoverySource.REFUSE && source != RecoverySource.LOST) {
+            log.dropDamageInSnapshot();
             if (machineBehind != null) {
                 findings.add(Finding.Effect.NOTED, machineBehind + "; the rest is applied again");
             }

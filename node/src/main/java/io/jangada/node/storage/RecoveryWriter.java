@@ -172,7 +172,7 @@ final class RecoveryWriter {
             replay.reset(snapshot);
         } else {
             snapshotCoversSuspects = replay.clearSuspicionUpTo(snapshot);
-            replay.dropDamageUpTo(snapshot);
+            
         }
     }
 

@@ -143,17 +143,21 @@ final class WalFetcher {
         String file = WalLayout.segmentFile(runs.getFirst().number());
         if (failure != null) {
             String what = "read of " + file + " at offset " + offset + " failed";
-            salvage(request, runs.getFirst(), what, failure);
+            salvage(request, runs.getFirst(), () -> latch.fail(what, failure));
             return;
         }
         chunk.flip();
         ParseStop stop = parse(request, runs, offset);
         if (request.payloads.isEmpty() && stop.reason != StopReason.ENOUGH) {
+            if (stop.reason == StopReason.PLACEHOLDER) {
+                salvage(request, runs.getFirst(), () -> {}); // Recovery has reported it.
+                return;
+            }
             if (stop.reason == StopReason.CORRUPT || isAtEndOfFile()) {
                 String what =
                         "%s at offset %d: entry %d is corrupt"
                                 .formatted(file, stop.offset, request.first);
-                salvage(request, runs.getFirst(), what, new IOException("checksum mismatch"));
+                salvage(request, runs.getFirst(), () -> latch.fail(what, new IOException("checksum mismatch")));
                 return;
             }
             read(request, runs, stop.offset, stop.bytes);
@@ -167,7 +171,7 @@ final class WalFetcher {
      * Ends a request whose first run cannot be read as a whole. It takes each entry from its own
      * record or from its repaired copy, and reports the damage if the first entry has neither.
      */
-    private void salvage(Request request, WalEntryIndex.Run run, String what, IOException cause) {
+    private void salvage(Request request, WalEntryIndex.Run run, Runnable ifNotRepaired) {
         NavigableMap<Long, RepairFiles.Entry> intact = readIntactEntries(run);
         while (request.next() <= Math.min(run.last(), request.last)) {
             RepairFiles.Entry entry = intact.get(request.next());
@@ -181,12 +185,13 @@ final class WalFetcher {
             Long nextIntact = intact.higherKey(request.first);
             long last = nextIntact == null ? run.last() : nextIntact - 1;
             if (!listener.damaged(request.first, last, run.describe())) {
-                latch.fail(what, cause);
-                return;
+                ifNotRepaired.run();
             }
         }
-        request.finish();
-        listener.due(Lane.FETCH);
+        if (!latch.hasFailed()) {
+            request.finish();
+            listener.due(Lane.FETCH);
+        }
     }
 
     private NavigableMap<Long, RepairFiles.Entry> readIntactEntries(WalEntryIndex.Run run) {
@@ -217,8 +222,8 @@ final class WalFetcher {
     private enum StopReason {
         ENOUGH,
         END_OF_BUFFER,
-        CORRUPT
-    }
+ /** The record stands for an entry of a corrupt last batch. */
+ PLACEHOLDER, CORRUPT }
 
     /** Where parsing stopped, and how many bytes must be read from there to continue. */
     private record ParseStop(StopReason reason, int offset, int bytes) {}
@@ -261,7 +266,7 @@ final class WalFetcher {
         }
         Payload.Kind kind = header.type().kind();
         if (kind == null) {
-            return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
+            return new ParseStop(StopReason.PLACEHOLDER, header.offset(), 0);
         }
         if (!request.wants(header.length())) {
             return new ParseStop(StopReason.ENOUGH, header.offset(), 0);

@@ -571,10 +571,9 @@ final class WalReplayer {
     private String describe(WalSegmentScan scan, long ordinal) {
         WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
         if (metadata == null) {
-            return "%s at offset %d: record %d, after entry %d"
-                    .formatted(
-                            scan.segment.file,
-                            WalRecordMetadata.offset(scan, ordinal),
+            // A record before this segment's first was at the end of the previous one.
+            WalSegmentScan holder = lastSegment != null && ordinal < scan.firstOrdinal() ? lastSegment : scan;
+            return "%s at offset %d: record %d, after entry %d".formatted(holder.segment.file, WalRecordMetadata.offset(holder, ordinal),
                             ordinal,
                             lastIndex());
         }
@@ -658,9 +657,9 @@ final class WalReplayer {
         return suspect;
     }
 
-    /** Starts the log after the last damaged entry that {@code snapshot} covers, if any. */
-    void dropDamageUpTo(Manifest snapshot) {
-        long last = damage.dropUpTo(snapshot.index());
+    /** Starts the log after the last damaged entry that the snapshot covers, if any. */
+    void dropDamageInSnapshot() {
+        long last = snapshot != null && continuesFrom(snapshot) ? damage.dropUpTo(snapshot.index()) : 0;
         if (last > base) {
             int dropped = (int) (last - base);
             baseTerm = termAt(last);

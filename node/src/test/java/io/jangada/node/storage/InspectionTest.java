@@ -202,8 +202,8 @@ final class InspectionTest {
         RepairTest.corruptEntry(disk, 3);
         RepairTest.corruptEntry(disk, 5);
         Inspection found = Inspection.of(disk, JournalHarness.IDENTITY, true);
-        assertThat(found.isRefused()).isTrue();
-        assertThat(found.members()).isEqualTo(one);
+        assertThat(found.isRefused()).isFalse();
+ assertThat(found.members()).isEqualTo(one);
         assertThat(found.hides()).isFalse();
     }
 
@@ -217,7 +217,7 @@ final class InspectionTest {
         disk.close();
         RepairTest.corruptEntry(disk, 3);
         Inspection found = Inspection.of(disk.copy(), JournalHarness.IDENTITY, true);
-        assertThat(found.log()).matches(log -> log != null && log.last() == 2);
+        assertThat(found.usable()).isEqualTo(new Inspection.Place(2, 1));
         assertThat(found.members()).isEqualTo(THREE);
         assertThat(found.hides()).isFalse();
         RepairTest.corruptEntry(disk, 5);

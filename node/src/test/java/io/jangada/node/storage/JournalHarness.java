@@ -1,5 +1,7 @@
 package io.jangada.node.storage;
 
+import java.util.stream.LongStream;
+import java.util.TreeSet;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Entries;
@@ -54,6 +56,12 @@ final class JournalHarness {
     /** The time in nanoseconds, as the journal sees it. */
     long now;
 
+    /** The entries that a read has reported as damaged. */
+    final TreeSet<Long> damaged = new TreeSet<>();
+
+    /** Unless this is set, damage that recovery has not found fails the journal. */
+    boolean repairsDamage;
+
     private long writeBase;
     private long writes;
     private int texts;
@@ -73,6 +81,12 @@ final class JournalHarness {
                     @Override
                     public void saved(HardState hardState) {
                         model.saved = model.requestedVotes.lastIndexOf(hardState);
+                    }
+
+                    @Override
+                    public boolean damaged(long first, long last, String where) {
+                        LongStream.rangeClosed(first, last).forEach(damaged::add);
+                        return repairsDamage || journal.recoveredDamage().stream().anyMatch(entry -> entry.index() == first);
                     }
 
                     @Override
@@ -139,6 +153,13 @@ final class JournalHarness {
                 Entries.of(index, term, Sizes.of(payload.size()))
                         .with(new TreeMap<>(Map.of(index, members)));
         journal.append(++writes, entry, List.of(payload), truncates);
+        return this;
+    }
+
+    /** Truncates the log so that it ends before {@code index}. */
+    JournalHarness truncate(long index) {
+        model.states.add(new ArrayList<>(model.states.getLast().subList(0, (int) index - 1)));
+        journal.append(++writes, Entries.none(index), List.of(), true);
         return this;
     }
 

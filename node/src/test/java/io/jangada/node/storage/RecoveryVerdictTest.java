@@ -28,7 +28,7 @@ final class RecoveryVerdictTest {
             boolean whole = header && payload && chain;
             assertThat(verdict == RecoveryVerdict.KEEP).isEqualTo(whole);
             if (!whole && !beyond) {
-                assertThat(verdict).isEqualTo(RecoveryVerdict.REFUSE);
+                assertThat(verdict).isEqualTo(header && !chain ? RecoveryVerdict.REFUSE : RecoveryVerdict.DAMAGED);
             }
             if (verdict == RecoveryVerdict.TRUNCATE) {
                 assertThat(beyond && !identifier).isTrue();
@@ -45,6 +45,6 @@ final class RecoveryVerdictTest {
                                 RecoveryVerdict.TRUNCATE, 20,
                                 RecoveryVerdict.TRUNCATE_AND_SAVE, 15,
                                 RecoveryVerdict.SUSPECT, 5,
-                                RecoveryVerdict.REFUSE, 72));
+                                RecoveryVerdict.DAMAGED, 40, RecoveryVerdict.REFUSE, 32));
     }
 }

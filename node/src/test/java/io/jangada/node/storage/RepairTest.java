@@ -1,5 +1,6 @@
 package io.jangada.node.storage;
 
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.BootClaim;
@@ -273,9 +274,9 @@ final class RepairTest {
         assertThat(log(damaged)).hasSize(6);
     }
 
-    /** Only a segment header is corrupt, so the earlier segments are kept. */
+    /** Nothing of one segment can be read, so only the earlier segments are kept. */
     @Test
-    void corruptSegmentHeaderKeepsEarlierSegments() throws IOException {
+    void overwrittenSegmentKeepsEarlierSegments() throws IOException {
         MemoryDisk disk = directory(false);
         List<String> segments =
                 disk.list().stream().filter(file -> WalLayout.segmentNumber(file) != null).toList();
@@ -284,7 +285,7 @@ final class RepairTest {
         for (String file : segments.subList(1, segments.size())) {
             before.remove(file);
         }
-        disk.bytes(segments.get(1))[9] ^= 1;
+        Arrays.fill(disk.bytes(segments.get(1)), (byte) 7);
         Repair.Plan plan = repair(disk);
         assertThat(plan.kept()).isEqualTo(lastIndexIn(before, segments.getFirst()));
         assertThat(log(disk)).hasSize((int) plan.kept());
@@ -292,7 +293,7 @@ final class RepairTest {
 
     /** An unreadable or missing part of the log may hold a configuration that added peers. */
     @ParameterizedTest
-    @ValueSource(strings = {"head", "missing", "last", "record", "command"})
+    @ValueSource(strings = {"overwritten", "missing", "last", "record", "command"})
     void unreadableRecordsMayHideConfiguration(String what) throws IOException {
         MemoryDisk disk = InspectionTest.grown();
         List<String> segments =
@@ -302,7 +303,7 @@ final class RepairTest {
         assertThat(first).isLessThan(InspectionTest.GROWN);
         assertThat(lastIndexIn(disk, second)).isGreaterThanOrEqualTo(InspectionTest.GROWN);
         switch (what) {
-            case "head" -> disk.bytes(second)[9] ^= 1;
+            case "overwritten" -> Arrays.fill(disk.bytes(second), (byte) 7);
             case "missing" -> disk.remove(second);
             case "last" -> {
                 segments.subList(1, segments.size()).forEach(disk::remove);
@@ -312,8 +313,8 @@ final class RepairTest {
         }
         boolean readable = what.equals("command");
         Inspection found = Inspection.of(disk.copy(), JournalHarness.IDENTITY, true);
-        assertThat(found.isRefused()).isTrue();
-        assertThat(found.hides()).isEqualTo(!readable);
+        assertThat(found.isRefused()).isEqualTo(!readable);
+ assertThat(found.hides()).isEqualTo(!readable);
         assertThat(found.members()).isEqualTo(readable ? InspectionTest.THREE : null);
     }
 

@@ -192,7 +192,7 @@ final class SnapshotCorruptionTest {
                     .last()
                     .asString()
                     .endsWith(
-                            "the log starts after index %d; a snapshot from another member is awaited, and this member will not vote until it arrives"
+                            "the log starts after index %d; a snapshot from another member is awaited"
                                     .formatted(found.log().first() - 1));
         }
         assertThat(disk.list()).contains("damaged-" + file);

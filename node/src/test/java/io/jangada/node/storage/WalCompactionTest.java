@@ -217,7 +217,7 @@ final class WalCompactionTest {
     }
 
     @Test
-    @DisplayName("R22: an identity from before a compaction is refused, and so is a lost segment")
+    @DisplayName("R22: an identity from before a compaction is refused, and a lost segment is noticed")
     void refusesIdentityFromBeforeCompaction() {
         MemoryDisk disk = new MemoryDisk();
         JournalHarness harness = withEightEntries(disk);
@@ -226,8 +226,9 @@ final class WalCompactionTest {
         disk.close();
         MemoryDisk missing = disk.copy();
         missing.remove(segments(disk).getFirst());
-        assertThat(refusalReason(missing))
-                .contains("corrupt or missing, although it had been fsynced");
+        Opening.Recovered found = JournalHarness.recover(missing, false);
+        assertThat(found.log().last()).isEqualTo(8);
+        assertThat(found.suspectFrom()).isEqualTo(4);
         System.arraycopy(old, 0, disk.bytes("identity"), 0, old.length);
         assertThat(refusalReason(disk))
                 .contains("corrupt or missing, although it had been fsynced");

@@ -80,12 +80,31 @@ final class WalCompatibilityTest {
     void refusesFlippedByteAndNamesFile(String version) throws IOException {
         unpack("/journal-" + version + ".zip");
         Path orderly = directory.resolve("orderly");
-        int payload = 2 * WalLayout.BLOCK + WalRecordHeader.BYTES + 1; // of the first record
+        
         assertRefused(orderly, "identity", 60, MetadataBlock.BYTES + 60);
         assertRefused(orderly, "vote", 60, MetadataBlock.BYTES + 60);
-        assertRefused(orderly, WalLayout.segmentFile(2), payload);
-        assertRefused(orderly, WalLayout.segmentFile(3), payload);
         JournalHarness.recover(FileDisk.open(orderly), false).journal().close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
+    void reportsFlippedByteInRecordAndNamesFile(String version) throws IOException {
+        unpack("/journal-" + version + ".zip");
+        Path orderly = directory.resolve("orderly");
+        int payload = 2 * WalLayout.BLOCK + WalRecordHeader.BYTES + 1; // of the first record
+        List<String> segments = List.of(WalLayout.segmentFile(2), WalLayout.segmentFile(3));
+        for (String segment : segments) {
+            byte[] bytes = Files.readAllBytes(orderly.resolve(segment));
+            bytes[payload] ^= 1;
+            Files.write(orderly.resolve(segment), bytes);
+        }
+
+        Opening.Recovered found = JournalHarness.recover(FileDisk.open(orderly), false);
+        found.journal().close();
+
+        for (String segment : segments) {
+            assertThat(found.warnings()).anyMatch(line -> line.startsWith(segment + " at offset 8192") && line.contains("had been fsynced"));
+        }
     }
 
     private static void assertRefused(Path folder, String name, int... places) throws IOException {

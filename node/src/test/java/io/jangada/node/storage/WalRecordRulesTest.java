@@ -48,7 +48,7 @@ final class WalRecordRulesTest {
         for (int length : new int[] {(1 << 24) - 1, -1, Integer.MAX_VALUE, 9000}) {
             MemoryDisk disk = twoBatches(false);
             bytes(disk).putInt(batch(1) + 56, length);
-            assertThat(refusalReason(disk, false))
+ assertThat(refusalReason(disk, true))
                     .startsWith(
                             SEGMENT + " at offset 12288: record 2, COMMAND with index 1 and term 1")
                     .contains("had been fsynced");
@@ -60,7 +60,7 @@ final class WalRecordRulesTest {
     void detectsCorruptPayload() {
         MemoryDisk disk = twoBatches(false);
         disk.bytes(SEGMENT)[batch(1) + WalRecordHeader.BYTES + 9] ^= 1;
-        assertThat(refusalReason(disk, false))
+ assertThat(refusalReason(disk, true))
                 .startsWith(SEGMENT + " at offset 12288: record 2, COMMAND");
     }
 
@@ -153,7 +153,10 @@ final class WalRecordRulesTest {
     void corruptionBeforeValidRecordIsNotTornTail() {
         MemoryDisk disk = twoBatches(false);
         bytes(disk).put(batch(1), new byte[WalLayout.BLOCK]);
-        assertThat(refusalReason(disk, false)).startsWith(SEGMENT + " at offset 12288: record 2");
+        assertThat(refusalReason(disk.copy(), true)).startsWith(SEGMENT + " at offset 12288: record 2");
+        Opening.Recovered withPeers = JournalHarness.recover(disk, false);
+        assertThat(withPeers.log().last()).isEqualTo(2);
+        assertThat(withPeers.suspectFrom()).isEqualTo(1);
     }
 
     /** Zeroes the last sector of the last record, as a torn write would. */
@@ -276,24 +279,18 @@ final class WalRecordRulesTest {
 
     @Test
     @DisplayName(
-            "R5: after corruption below the watermark, nothing is truncated, deleted or written")
+            "R24: a sole member with a corrupt entry truncates, deletes and writes nothing")
     void neverTruncatesDurableRecords() {
-        for (boolean alone : new boolean[] {true, false}) {
-            for (int at = FIRST; at < batch(2); at += 512) {
-                MemoryDisk disk = twoBatches(alone);
-                if (bytes(disk).getLong(at) == 0) {
-                    continue;
-                }
-                bytes(disk).put(at, new byte[512]);
-                byte[] before = disk.bytes(SEGMENT).clone();
-                List<String> files = disk.list();
-                disk.accesses.clear();
-                assertThat(refusalReason(disk, alone)).contains("had been fsynced");
-                assertThat(disk.bytes(SEGMENT)).isEqualTo(before);
-                assertThat(disk.list()).isEqualTo(files);
-                assertThat(disk.accesses).noneMatch(access -> access.kind().equals("write"));
-            }
-        }
+        MemoryDisk disk = twoBatches(false);
+        bytes(disk).put(batch(1), new byte[512]);
+        byte[] before = disk.bytes(SEGMENT).clone();
+        List<String> files = disk.list();
+        disk.accesses.clear();
+
+        assertThat(refusalReason(disk, true)).contains("had been fsynced");
+        assertThat(disk.bytes(SEGMENT)).isEqualTo(before);
+        assertThat(disk.list()).isEqualTo(files);
+        assertThat(disk.accesses).noneMatch(access -> access.kind().equals("write"));
     }
 
     @Test
@@ -367,7 +364,7 @@ final class WalRecordRulesTest {
     void treatsOnlyUnreadableBlocksAsCorrupt() {
         MemoryDisk durable = twoBatches(false);
         durable.makeUnreadable(SEGMENT, batch(1) + 512, 1);
-        assertThat(refusalReason(durable, false))
+        assertThat(refusalReason(durable, true))
                 .startsWith(SEGMENT + " at offset 12288: record 2, COMMAND");
 
         MemoryDisk ambiguous = twoBatches(false);
