@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.repair.RepairCodec;
 import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -60,7 +64,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     private void awaitSumEverywhere(long sum) {
         world.all().forEach(one -> awaitSum(one, sum));
-        world.until(() -> world.all().stream().allMatch(one -> one.member.metrics().damagedEntries() == 0));
+        world.until(() ->
+                world.all().stream().allMatch(one -> one.member.metrics().damagedEntries() == 0));
     }
 
     @Test
@@ -86,7 +91,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
     void followerTakesEntriesFromTheLeaderAtVersionOne() {
         startCluster(new VirtualCluster(1, 3), 1);
         AtomicInteger repairMessages = new AtomicInteger();
-        world.lost = message -> RepairCodec.isRepair(message) && repairMessages.incrementAndGet() > 0;
+        world.lost =
+                message -> RepairCodec.isRepair(message) && repairMessages.incrementAndGet() > 0;
         write(A, B, C);
         VirtualMember follower = world.follower();
         damage(follower, A);
@@ -111,7 +117,10 @@ final class PeerRepairTest extends DurableClusterTestBase {
         world.until(() -> world.all().stream().noneMatch(one -> one.fatal.isEmpty()));
 
         for (VirtualMember one : world.all()) {
-            assertThat(one.fatal).singleElement().asString().contains("log entry " + index + " of term", "segment-", "no intact copy");
+            assertThat(one.fatal)
+                    .singleElement()
+                    .asString()
+                    .contains("log entry " + index + " of term", "segment-", "no intact copy");
             assertThat(one.counter.sum).isEqualTo(A);
         }
     }
@@ -147,7 +156,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
         world.lost =
                 message ->
                         message instanceof Message.TimeoutNow
-                                || (message instanceof Message.PreVote vote && vote.lastLogIndex() < last);
+                                || (message instanceof Message.PreVote vote
+                                        && vote.lastLogIndex() < last);
         VirtualMember damaged = world.leader();
         assertThat(damaged.id).isEqualTo(leader.id);
 
@@ -169,8 +179,11 @@ final class PeerRepairTest extends DurableClusterTestBase {
         damage(world.get(2), B);
         damage(world.get(3), C);
 
-        world.all().forEach(one -> one.member.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(1), 8 << 20)));
-        world.until(() -> world.all().stream().allMatch(one -> one.member.metrics().entriesRepaired() == 1));
+        world.all()
+                .forEach(one ->
+                        one.member.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(1), 8 << 20)));
+        world.until(() ->
+                world.all().stream().allMatch(one -> one.member.metrics().entriesRepaired() == 1));
 
         world.all().forEach(one -> assertThat(files(one, "repaired-")).hasSize(1));
         restartAll();
@@ -203,7 +216,9 @@ final class PeerRepairTest extends DurableClusterTestBase {
         world.restart(world.get(2));
         write(A, B);
         add(60);
-        world.until(() -> world.get(1).member.status().firstLogIndex() > 20 && world.get(2).member.status().firstLogIndex() > 20);
+        world.until(() ->
+                world.get(1).member.status().firstLogIndex() > 20
+                        && world.get(2).member.status().firstLogIndex() > 20);
         damage(world.get(3), A);
 
         world.restart(world.get(3));
@@ -213,9 +228,55 @@ final class PeerRepairTest extends DurableClusterTestBase {
         awaitSumEverywhere(A + B + 60);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void snapshotReplacesADamagedConfigurationThatThePeersHaveCompacted(int version) {
+        startCluster(new VirtualCluster(1, 3), version);
+        world.snapshots = OFTEN;
+        world.restart(world.get(1));
+        world.restart(world.get(2));
+        write(B);
+        Members changed = world.members().withAddresses(Bytes.utf8(Long.toString(A)));
+        assertThat(world.await(world.leader().member.changeMembers(world.members(), changed)))
+                .isInstanceOf(ChangeOutcome.Changed.class);
+        add(45);
+        write(C);
+        assertThat(world.get(1).member.status().snapshotIndex())
+                .isBetween(20L, world.get(3).member.status().lastLogIndex() - 1);
+        damage(world.get(3), A);
+
+        VirtualMember again = world.restart(world.get(3));
+        world.leader().member.receiver().lost(again.id);
+
+        awaitSumEverywhere(B + C + 45);
+        assertThat(again.member.members()).isEqualTo(changed);
+        assertThat(world.restart(again).member.members()).isEqualTo(changed);
+    }
+
+    @Test
+    void membersStopIfAConfigurationIsDamagedEverywhere() {
+        startCluster(new VirtualCluster(1, 3), 2);
+        write(B);
+        Members changed = world.members().withAddresses(Bytes.utf8(Long.toString(A)));
+        var unused = world.await(world.leader().member.changeMembers(world.members(), changed));
+        write(C);
+        world.all().forEach(one -> damage(one, A));
+
+        restartAll();
+
+        world.until(() -> world.all().stream().noneMatch(one -> one.fatal.isEmpty()));
+        assertThat(world.get(1).fatal).singleElement().asString().contains("CONFIGURATION");
+    }
+
     @Test
     void twoMembersLoseTheirStateWhileTheIntactOneLags() {
-        startCluster(VirtualCluster.durable(1, 3, new SnapshotPolicy(1 << 20, 20, 3_600_000 * MS, 1 << 20, 15, 64 << 20, 50 * MS)), 2);
+        startCluster(
+                VirtualCluster.durable(
+                        1,
+                        3,
+                        new SnapshotPolicy(
+                                1 << 20, 20, 3_600_000 * MS, 1 << 20, 15, 64 << 20, 50 * MS)),
+                2);
         add(200);
         VirtualMember intact = world.follower();
         awaitSum(intact, 200);

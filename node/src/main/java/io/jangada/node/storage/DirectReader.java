@@ -37,6 +37,7 @@ final class DirectReader {
         if (buffer == null) {
             buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + ALIGNMENT).alignedSlice(ALIGNMENT);
         }
+        int start = target.position();
         try (channel) {
             long end = Math.min(channel.size(), position + target.remaining());
             long at = position;
@@ -52,6 +53,14 @@ final class DirectReader {
                 at += count;
             }
             return (int) (at - position);
+        } catch (IOException failure) {
+            // Some file systems accept the option and then reject the read. The JDK reports EINVAL
+            // only in the message.
+            if (target.position() == start
+                    && String.valueOf(failure.getMessage()).contains("Invalid argument")) {
+                return -1;
+            }
+            throw failure;
         }
     }
 

@@ -182,6 +182,11 @@ public final class Journal implements AutoCloseable {
         return suspects.trustUpTo(index);
     }
 
+    /** Whether {@link #trustUpTo} would return {@code index}. Raft thread only. */
+    public boolean mayTrustUpTo(long index) {
+        return suspects.mayTrustUpTo(index);
+    }
+
     /**
      * Stores intact copies of damaged entries, which {@link #fetch} returns from now on. The log
      * must hold entries with these indexes and terms. Raft thread only.

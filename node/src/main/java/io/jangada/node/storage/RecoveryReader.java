@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The read-only phase of recovery: reads the identity, the vote, the snapshots and the log, and
@@ -24,6 +25,7 @@ final class RecoveryReader {
     private final FindingCollector findings;
     private WalEntryIndex entryIndex = new WalEntryIndex();
     private @Nullable RepairFiles repairs;
+    private @Nullable Manifest lostSnapshot;
     private @Nullable MachinePosition machine;
     private @Nullable MetadataBlock identityBlock;
     private @Nullable IdentityFile identity;
@@ -273,7 +275,7 @@ final class RecoveryReader {
         RecoverySource source = log.chooseSource();
         String machineBehind = describeMachineBehind();
         if (source != RecoverySource.REFUSE && source != RecoverySource.LOST) {
-            log.dropDamageInSnapshot();
+            log.dropDamageUpTo(snapshotInventory().newest());
             if (machineBehind != null) {
                 findings.add(Finding.Effect.NOTED, machineBehind + "; the rest is applied again");
             }
@@ -290,6 +292,12 @@ final class RecoveryReader {
             throw new RecoveryException(
                     why + "; put " + missing + " back, or restore the directory from a backup");
         }
+        lostSnapshot =
+                Stream.of(snapshotInventory().newestManifest, snapshotInventory().setAsideManifest)
+                        .filter(manifest -> manifest != null && log.continuesFrom(manifest))
+                        .findFirst()
+                        .orElse(null);
+        log.dropDamageUpTo(lostSnapshot);
         // The core cannot hold back both a lost prefix and entries that it must not trust.
         if (log.resendFrom() <= log.log().last()
                 || log.damagedEntries().stream().anyMatch(DamagedEntry::mayBeConfiguration)) {
@@ -328,7 +336,8 @@ final class RecoveryReader {
                 snapshotInventory(),
                 source,
                 machine,
-                requireRead(repairs));
+                requireRead(repairs),
+                lostSnapshot);
     }
 
     IdentityFile identity() {

@@ -37,6 +37,7 @@ final class RecoveryWriter {
     private final @Nullable NewCluster newCluster;
     private final @Nullable MachinePosition machine;
     private final RepairFiles repairs;
+    private final @Nullable Manifest lostSnapshot;
 
     /** A blank segment that is left for the next start. */
     private @Nullable WalSegment reserve;
@@ -68,6 +69,7 @@ final class RecoveryWriter {
         this.source = found.source;
         this.machine = found.machine;
         this.repairs = found.repairs;
+        this.lostSnapshot = found.lostSnapshot;
         this.newCluster = newCluster;
         this.snapshot = source == RecoverySource.LOST ? null : snapshotInventory.newest();
     }
@@ -90,7 +92,8 @@ final class RecoveryWriter {
             SnapshotInventory snapshotInventory,
             RecoverySource source,
             @Nullable MachinePosition machine,
-            RepairFiles repairs) {}
+            RepairFiles repairs,
+            @Nullable Manifest lostSnapshot) {}
 
     /** The vote as it was read. */
     record Vote(MetadataBlock block, HardState hardState) {}
@@ -152,12 +155,9 @@ final class RecoveryWriter {
             return new Journal.RecoveredDamage(
                     replay.damagedEntries(), replay.suspectFrom(), replay.resendFrom(), null);
         }
-        Manifest lost = snapshotInventory.newestManifest;
+
         return new Journal.RecoveredDamage(
-                replay.damagedEntries(),
-                log.last() + 1,
-                log.last() + 1,
-                lost != null && replay.continuesFrom(lost) ? lost : null);
+                replay.damagedEntries(), log.last() + 1, log.last() + 1, lostSnapshot);
     }
 
     /**
@@ -172,7 +172,6 @@ final class RecoveryWriter {
             replay.reset(snapshot);
         } else {
             snapshotCoversSuspects = replay.clearSuspicionUpTo(snapshot);
-            
         }
     }
 

@@ -279,11 +279,13 @@ public final class Repair {
             }
         }
         for (WalSegmentScan.ScannedRecord found : scan.records) {
-            if (found.ordinal() <= lastOrdinal && found.intact()) {
-                copyRange(
-                        file,
-                        found.header().offset(),
-                        WalRecordHeader.recordBytes(found.header().length()));
+            if (found.ordinal() <= lastOrdinal) {
+                // The header may be all that names a damaged record.
+                int bytes =
+                        found.intact()
+                                ? WalRecordHeader.recordBytes(found.header().length())
+                                : WalRecordHeader.BYTES;
+                copyRange(file, found.header().offset(), bytes);
             }
         }
         disk.force(TMP_FILE);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -38,6 +39,9 @@ final class RepairFiles {
 
     /** The highest index in each file. */
     private final TreeMap<String, Long> lastIndexes = new TreeMap<>();
+
+    /** Recovery keeps these files, because the next start may be able to read them. */
+    private final TreeSet<String> partlyUnreadable = new TreeSet<>();
 
     private long nextNumber = 1;
     private boolean diskFull;
@@ -95,6 +99,9 @@ final class RepairFiles {
                 copies.put(header.index(), copy);
                 lastIndexes.merge(file, header.index(), Math::max);
             }
+            if (header == null) {
+                partlyUnreadable.add(file);
+            }
             offset = header == null ? offset + 8 : header.end();
         }
     }
@@ -151,6 +158,10 @@ final class RepairFiles {
                                 || log.term(each.getKey()) != each.getValue().term);
         TreeMap<String, Long> unused = new TreeMap<>(lastIndexes);
         copies.values().forEach(copy -> unused.remove(copy.file));
+        for (String file : partlyUnreadable) {
+            unused.remove(file);
+            lastIndexes.put(file, log.last());
+        }
         for (String file : unused.keySet()) {
             disk.delete(file);
             lastIndexes.remove(file);

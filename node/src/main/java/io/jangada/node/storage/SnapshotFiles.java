@@ -203,15 +203,36 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
 
     private record Copy(Manifest manifest, boolean checkpoint) {}
 
+    /** The manifest of the corrupt snapshot that was set aside last; null if none is intact. */
+    static @Nullable Manifest readSetAsideManifest(
+            Disk disk, StorageId storageId, List<String> files)
+            throws IOException, MetadataBlock.NewerFormatException {
+        for (String file : files) {
+            SnapshotFiles snapshot =
+                    file.startsWith(CORRUPT_PREFIX)
+                            ? ofManifest(file.substring(CORRUPT_PREFIX.length()))
+                            : null;
+            if (snapshot != null) {
+                return snapshot.readManifest(disk, storageId, file).manifest();
+            }
+        }
+        return null;
+    }
+
     ManifestCopies readManifest(Disk disk, StorageId storageId)
             throws IOException, MetadataBlock.NewerFormatException {
-        long size = disk.size(manifestFile());
+        return readManifest(disk, storageId, manifestFile());
+    }
+
+    private ManifestCopies readManifest(Disk disk, StorageId storageId, String file)
+            throws IOException, MetadataBlock.NewerFormatException {
+        long size = disk.size(file);
         long bytes = size / 2;
         if (size == 0 || size % (2 * WalLayout.BLOCK) != 0 || bytes > 1 << 20) {
             return new ManifestCopies(null, 0, false);
         }
-        Copy first = readCopy(disk, storageId, 0, (int) bytes);
-        Copy second = readCopy(disk, storageId, 1, (int) bytes);
+        Copy first = readCopy(disk, storageId, file, 0, (int) bytes);
+        Copy second = readCopy(disk, storageId, file, 1, (int) bytes);
         Copy intact = first == null ? second : first;
         if (intact == null) {
             return new ManifestCopies(null, 0, false);
@@ -222,11 +243,12 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
                 intact.checkpoint());
     }
 
-    private @Nullable Copy readCopy(Disk disk, StorageId storageId, int copyNumber, int bytes)
+    private @Nullable Copy readCopy(
+            Disk disk, StorageId storageId, String file, int copyNumber, int bytes)
             throws MetadataBlock.NewerFormatException {
         ByteBuffer copy = ByteBuffer.allocate(bytes);
         try {
-            disk.read(manifestFile(), (long) copyNumber * bytes, copy);
+            disk.read(file, (long) copyNumber * bytes, copy);
         } catch (IOException unreadable) {
             return null;
         }

@@ -18,6 +18,9 @@ final class SnapshotInventory {
     /** The newest readable manifest, even if its snapshot's data is corrupt. */
     @Nullable Manifest newestManifest;
 
+    /** The manifest of a corrupt snapshot that an earlier start has set aside. */
+    @Nullable Manifest setAsideManifest;
+
     /** One line for each corrupt snapshot, naming the file. */
     final List<String> corruptionMessages = new ArrayList<>();
 
@@ -59,6 +62,7 @@ final class SnapshotInventory {
         inventory.complete.sort(Comparator.comparingLong(Manifest::index));
         inventory.excludeCheckpointsAfter(machineIndex);
         inventory.verify();
+        inventory.setAsideManifest = SnapshotFiles.readSetAsideManifest(disk, storageId, files);
         for (String file : files) {
             inventory.classifyLeftover(file, files);
         }

@@ -26,6 +26,10 @@ final class SuspectEntries {
         return remaining.isEmpty() ? Long.MAX_VALUE : remaining.first();
     }
 
+    boolean mayTrustUpTo(long index) {
+        return index >= first() && index <= remaining.last() && index < resendFrom;
+    }
+
     /** See {@link Journal#trustUpTo}. */
     long trustUpTo(long index) {
         long trusted = Math.min(Math.min(index, resendFrom - 1), remaining.last());

@@ -376,7 +376,7 @@ final class WalReplayer {
             kept.add(keepDamaged(scan, ordinal, metadata, metadata.type(), where));
             return;
         }
-        int offset = WalRecordMetadata.offset(scan, ordinal);
+        int offset = kept.isEmpty() ? scan.segment.recordsStart() : kept.getLast().end();
         if (ordinal >= inferredBefore) {
             UnnamedRecords unnamed =
                     UnnamedRecords.infer(
@@ -572,8 +572,12 @@ final class WalReplayer {
         WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
         if (metadata == null) {
             // A record before this segment's first was at the end of the previous one.
-            WalSegmentScan holder = lastSegment != null && ordinal < scan.firstOrdinal() ? lastSegment : scan;
-            return "%s at offset %d: record %d, after entry %d".formatted(holder.segment.file, WalRecordMetadata.offset(holder, ordinal),
+            WalSegmentScan holder =
+                    lastSegment != null && ordinal < scan.firstOrdinal() ? lastSegment : scan;
+            return "%s at offset %d: record %d, after entry %d"
+                    .formatted(
+                            holder.segment.file,
+                            WalRecordMetadata.offset(holder, ordinal),
                             ordinal,
                             lastIndex());
         }
@@ -657,9 +661,10 @@ final class WalReplayer {
         return suspect;
     }
 
-    /** Starts the log after the last damaged entry that the snapshot covers, if any. */
-    void dropDamageInSnapshot() {
-        long last = snapshot != null && continuesFrom(snapshot) ? damage.dropUpTo(snapshot.index()) : 0;
+    /** Starts the log after the last damaged entry that {@code covering} includes, if any. */
+    void dropDamageUpTo(@Nullable Manifest covering) {
+        long last =
+                covering != null && continuesFrom(covering) ? damage.dropUpTo(covering.index()) : 0;
         if (last > base) {
             int dropped = (int) (last - base);
             baseTerm = termAt(last);

@@ -115,11 +115,15 @@ final class WalScrubber {
 
     private void check(WalEntryIndex.Run run, List<WalRecordHeader> intact) {
         int next = 0;
-        for (long index = run.first(); index <= run.last(); index++) {
-            if (next < intact.size() && intact.get(next).index() == index) {
-                next++;
-            } else if (repairs.read(index, true) == null) {
-                boolean unused = listener.damaged(index, index, run.describe());
+        long damagedFrom = run.first();
+        for (long index = run.first(); index <= run.last() + 1; index++) {
+            boolean inSegment = next < intact.size() && intact.get(next).index() == index;
+            next += inSegment ? 1 : 0;
+            if (inSegment || index > run.last() || repairs.read(index, true) != null) {
+                if (damagedFrom < index) {
+                    boolean unused = listener.damaged(damagedFrom, index - 1, run.describe());
+                }
+                damagedFrom = index + 1;
             }
         }
         nextIndex = run.last() + 1;

@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class DamagedLogTest {
     private static final long SECOND = 1_000_000_000L;
     private static final StorageId STORAGE_ID =
-            new StorageId(JournalHarness.IDENTITY.clusterId(), JournalHarness.IDENTITY.incarnation(), 0);
+            new StorageId(
+                    JournalHarness.IDENTITY.clusterId(), JournalHarness.IDENTITY.incarnation(), 0);
 
     private final MemoryDisk disk = new MemoryDisk();
     private final Model model = new Model();
@@ -60,7 +61,10 @@ final class DamagedLogTest {
                 WalSegmentScan scan = WalSegmentScan.read(disk, segment, STORAGE_ID, 1);
                 for (WalSegmentScan.ScannedRecord found : scan.records.reversed()) {
                     if (found.header().type().isEntry() && found.header().index() == index) {
-                        return new Location(file, found.header(), Objects.requireNonNull(scan.identifier(found.ordinal())).slot());
+                        return new Location(
+                                file,
+                                found.header(),
+                                Objects.requireNonNull(scan.identifier(found.ordinal())).slot());
                     }
                 }
             }
@@ -84,14 +88,19 @@ final class DamagedLogTest {
     private void repair(long index, long term, Payload payload) {
         AtomicBoolean durable = new AtomicBoolean();
         Entries entry = Entries.of(index, term, Sizes.of(payload.size()));
-        assertThat(harness.journal.repair(entry, List.of(payload), () -> durable.set(true))).isTrue();
+        assertThat(harness.journal.repair(entry, List.of(payload), () -> durable.set(true)))
+                .isTrue();
         harness.drain();
         assertThat(durable).isTrue();
     }
 
     private void repair(long index, List<ModelEntry> log) {
         ModelEntry entry = log.get((int) index - 1);
-        repair(index, entry.term(), new Payload(Payload.Kind.COMMAND, Bytes.utf8(Objects.requireNonNull(entry.text()))));
+        repair(
+                index,
+                entry.term(),
+                new Payload(
+                        Payload.Kind.COMMAND, Bytes.utf8(Objects.requireNonNull(entry.text()))));
     }
 
     private List<String> repairFiles() {
@@ -107,7 +116,11 @@ final class DamagedLogTest {
         restart();
 
         assertThat(harness.journal.recoveredDamage())
-                .extracting(DamagedEntry::index, DamagedEntry::term, DamagedEntry::wasDurable, DamagedEntry::mayBeConfiguration)
+                .extracting(
+                        DamagedEntry::index,
+                        DamagedEntry::term,
+                        DamagedEntry::wasDurable,
+                        DamagedEntry::mayBeConfiguration)
                 .containsExactly(tuple(3L, 2L, true, false));
         assertThat(harness.recovered.suspectFrom()).isEqualTo(3);
         assertThat(harness.read().get(2)).isEqualTo(new ModelEntry(2, null));
@@ -167,7 +180,9 @@ final class DamagedLogTest {
         write(1);
         flipPayload(2);
 
-        assertThat(restart().journal.recoveredDamage()).singleElement().matches(DamagedEntry::mayBeConfiguration);
+        assertThat(restart().journal.recoveredDamage())
+                .singleElement()
+                .matches(DamagedEntry::mayBeConfiguration);
         assertThat(harness.recovered.log().configurations()).isEmpty();
         repair(2, 1, Payload.of(three));
 
@@ -181,7 +196,8 @@ final class DamagedLogTest {
         wipeRecordAndIdentifier(3);
 
         assertThat(restart().journal.recoveredDamage())
-                .extracting(DamagedEntry::index, DamagedEntry::term, DamagedEntry::mayBeConfiguration)
+                .extracting(
+                        DamagedEntry::index, DamagedEntry::term, DamagedEntry::mayBeConfiguration)
                 .containsExactly(tuple(3L, 1L, true));
         repair(3, log);
 
@@ -196,7 +212,9 @@ final class DamagedLogTest {
         disk.close();
 
         assertThat(Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY))
-                .isInstanceOfSatisfying(Opening.Refused.class, refused -> assertThat(refused.reason()).contains("after entry 2"));
+                .isInstanceOfSatisfying(
+                        Opening.Refused.class,
+                        refused -> assertThat(refused.reason()).contains("after entry 2"));
     }
 
     @Test
@@ -221,19 +239,59 @@ final class DamagedLogTest {
         List<ModelEntry> log = write(2, 2);
         flipPayload(2);
 
-        assertThat(restart().journal.recoveredDamage()).extracting(DamagedEntry::index, DamagedEntry::term).containsExactly(tuple(2L, 2L));
+        assertThat(restart().journal.recoveredDamage())
+                .extracting(DamagedEntry::index, DamagedEntry::term)
+                .containsExactly(tuple(2L, 2L));
         assertThat(repairFiles()).isEmpty();
         repair(2, log);
         assertThat(restart().read()).isEqualTo(log);
     }
 
     @Test
-    void readsSegmentsWithCorruptHeaders() {
-        List<ModelEntry> log = write(1, 1, 1, 1, 1, 1, 1);
-        disk.list().stream().filter(file -> WalLayout.segmentNumber(file) != null).forEach(file -> disk.bytes(file)[9] ^= 1);
+    void keepsARepairFileThatOneStartCannotRead() {
+        List<ModelEntry> log = write(1, 1, 1);
+        flipPayload(2);
+        restart();
+        repair(2, log);
+        String file = repairFiles().getFirst();
+
+        disk.bytes(file)[0] ^= 1;
+        assertThat(restart().recovered.suspectFrom()).isEqualTo(2);
+        disk.bytes(file)[0] ^= 1;
 
         assertThat(restart().read()).isEqualTo(log);
-        assertThat(harness.recovered.warnings()).anyMatch(line -> line.contains("header is corrupt"));
+    }
+
+    @Test
+    void knowsTheLostSnapshotAtEveryStartDespiteDamageBeforeIt() {
+        write(1, 1, 1, 1, 1, 1);
+        harness.configure(7, 1, Members.of(new ServerId(0xa), new ServerId(2))).drain();
+        write(1, 1);
+        harness.snapshot(8, 1).compact(6).drain();
+        flipPayload(7);
+        disk.list().stream()
+                .filter(file -> file.startsWith("snapshot-"))
+                .forEach(file -> disk.bytes(file)[0] ^= 1);
+        disk.list().stream()
+                .filter(file -> file.contains("-0000000000000006-"))
+                .forEach(disk::remove);
+
+        for (int start = 0; start < 2; start++) {
+            assertThat(restart().recovered.isLost()).isTrue();
+            assertThat(harness.journal.lostSnapshot()).extracting(Manifest::index).isEqualTo(8L);
+        }
+    }
+
+    @Test
+    void readsSegmentsWithCorruptHeaders() {
+        List<ModelEntry> log = write(1, 1, 1, 1, 1, 1, 1);
+        disk.list().stream()
+                .filter(file -> WalLayout.segmentNumber(file) != null)
+                .forEach(file -> disk.bytes(file)[9] ^= 1);
+
+        assertThat(restart().read()).isEqualTo(log);
+        assertThat(harness.recovered.warnings())
+                .anyMatch(line -> line.contains("header is corrupt"));
         assertThat(restart().read()).isEqualTo(log);
     }
 
@@ -244,7 +302,9 @@ final class DamagedLogTest {
         disk.close();
 
         assertThat(Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY))
-                .isInstanceOfSatisfying(Opening.Refused.class, refused -> assertThat(refused.reason()).contains("header is corrupt"));
+                .isInstanceOfSatisfying(
+                        Opening.Refused.class,
+                        refused -> assertThat(refused.reason()).contains("header is corrupt"));
     }
 
     @Test
@@ -283,10 +343,12 @@ final class DamagedLogTest {
         long start = harness.now;
         while (harness.journal.scrubPasses() == 0) {
             harness.drain();
-            long allowed = 1000 * (harness.now - start) / SECOND + JournalHarness.TINY.segmentBytes();
+            long allowed =
+                    1000 * (harness.now - start) / SECOND + JournalHarness.TINY.segmentBytes();
             assertThat(harness.journal.scrubbedBytes()).isLessThanOrEqualTo(allowed);
             harness.now += SECOND / 2;
         }
-        assertThat(harness.journal.scrubbedBytes()).isGreaterThan(2 * JournalHarness.TINY.segmentBytes());
+        assertThat(harness.journal.scrubbedBytes())
+                .isGreaterThan(2 * JournalHarness.TINY.segmentBytes());
     }
 }

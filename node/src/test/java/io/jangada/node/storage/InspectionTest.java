@@ -107,7 +107,10 @@ final class InspectionTest {
                 found.findings().forEach(one -> counts.merge(one.effect(), 1, Integer::sum));
             }
         }
-        assertThat(counts).containsKeys(Finding.Effect.REFUSED, Finding.Effect.MENDED);
+        assertThat(counts)
+                .containsKeys(
+                        alone ? Finding.Effect.REFUSED : Finding.Effect.SUSPECT,
+                        Finding.Effect.MENDED);
     }
 
     @Test
@@ -203,7 +206,7 @@ final class InspectionTest {
         RepairTest.corruptEntry(disk, 5);
         Inspection found = Inspection.of(disk, JournalHarness.IDENTITY, true);
         assertThat(found.isRefused()).isFalse();
- assertThat(found.members()).isEqualTo(one);
+        assertThat(found.members()).isEqualTo(one);
         assertThat(found.hides()).isFalse();
     }
 

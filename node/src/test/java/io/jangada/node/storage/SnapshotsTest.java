@@ -422,7 +422,7 @@ final class SnapshotsTest {
         suspect.snapshot(4, 2);
         for (int start = 0; start < 3; start++) {
             disk.close();
-            assertThat(JournalHarness.recover(disk, false).suspectFrom()).isEqualTo(5);
+            assertThat(JournalHarness.recover(disk, false).suspectFrom()).isEqualTo(6);
         }
         disk.close();
         JournalHarness again = restart(disk).drain().append(5, 2, 1, 40).drain();

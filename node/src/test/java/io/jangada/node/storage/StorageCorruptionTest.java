@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -84,7 +85,8 @@ final class StorageCorruptionTest {
         Map<String, Integer> counts = flips(alone, compacted);
         System.out.println("flips, alone=" + alone + ", compacted=" + compacted + ": " + counts);
         assertThat(counts.keySet()).isSubsetOf(HARMLESS);
-        assertThat(counts).containsKeys("segment refused", "segment repaired");
+        assertThat(counts)
+                .containsKeys(alone ? "segment refused" : "segment suspect", "segment repaired");
     }
 
     private static Map<String, Integer> flips(boolean alone, boolean compacted) {
@@ -120,7 +122,10 @@ final class StorageCorruptionTest {
         System.out.println("truncations, alone=" + alone + ": " + counts);
         // The unused end of a sealed segment may be missing without any loss.
         String what = alone ? "snapshot refused" : "snapshot lost";
-        List<String> more = compacted ? List.of("manifest lost", what) : List.of();
+        List<String> more = new ArrayList<>(compacted ? List.of("manifest lost", what) : List.of());
+        if (!alone) {
+            more.add("segment suspect");
+        }
         assertThat(counts.keySet())
                 .containsAll(more)
                 .filteredOn(outcome -> !more.contains(outcome))

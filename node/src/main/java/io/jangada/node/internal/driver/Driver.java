@@ -377,9 +377,7 @@ public final class Driver<R> implements Part {
             if (isCaughtUpLeader()) {
                 versionRaiser.raiseIfAllowed(now, raft.members(), this::proposeNodeCommand);
             }
-            if (!snapshots.isRebasing()) {
-                repairs.update(now);
-            }
+            repairs.update(now);
             sender.flush();
             finishTurn(now, ticked);
         }
@@ -535,8 +533,7 @@ public final class Driver<R> implements Part {
             case DriverInbox.SnapshotWritten(var index) ->
                     snapshots.onWritten(index, raft, this::step);
             case DriverInbox.SnapshotCorrupt(var where) -> snapshots.onCorrupt(where);
-            case DriverInbox.SnapshotDownloaded(var one) ->
-                    snapshots.onDownloaded(one, raft, this::step);
+            case DriverInbox.SnapshotDownloaded(var one) -> repairs.onDownloaded(one, turnNanos);
             case DriverInbox.SendRequested(var to, var message, var payloads) ->
                     sender.send(to, message, payloads);
             case DriverInbox.FetchedToSend fetched -> {

@@ -14,6 +14,7 @@ import io.jangada.raft.Raft;
 import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
@@ -71,12 +72,13 @@ final class LogRepairer {
     }
 
     /**
-     * Asks for copies. The entries after {@code dispatchedIndex} hold up the applier, so they go
-     * first.
+     * Asks for copies: first of an entry that keeps this member from voting, then of those after
+     * {@code dispatchedIndex}, which hold up the applier.
      */
     void update(long now, long dispatchedIndex) {
         trustWhatIsKnown();
-        DamagedEntry next = damaged.firstAfter(dispatchedIndex);
+        DamagedEntry next = damaged.get(journal.firstSuspectIndex());
+        next = next == null ? damaged.firstAfter(dispatchedIndex) : next;
         next = next == null ? damaged.firstAfter(0) : next;
         if (next == null || storing) {
             attempt = null;
@@ -111,6 +113,26 @@ final class LogRepairer {
         if (trusted > 0) {
             core.accept(new RepairInput.Trusted(trusted));
         }
+    }
+
+    /**
+     * Ends the suspicion of the entries that a durable snapshot includes, if the log has its last
+     * one. Returns whether there were any. The core is given the snapshot's configuration in place
+     * of any that the damage hides, so the caller must compact the log up to the snapshot.
+     */
+    boolean trustEntriesOf(Snapshot snapshot) {
+        long index = snapshot.lastIncludedIndex();
+        if (!mayTrustEntriesOf(snapshot)) {
+            return false;
+        }
+        core.accept(new RepairInput.Restored(index, 0, snapshot.members()));
+        core.accept(new RepairInput.Trusted(journal.trustUpTo(index)));
+        return true;
+    }
+
+    boolean mayTrustEntriesOf(Snapshot snapshot) {
+        long index = snapshot.lastIncludedIndex();
+        return journal.mayTrustUpTo(index) && raft.term(index) == snapshot.lastIncludedTerm();
     }
 
     private EntryRequest requestFor(DamagedEntry first) {

@@ -8,12 +8,14 @@ import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
 import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
@@ -100,7 +102,7 @@ public final class RepairCoordinator {
                 new LogRepairer(raft, journal, inbox, damaged, peers, parts.stepRepair, retryNanos);
         this.responder =
                 new RepairResponder(raft, journal, inbox, damaged, peers, parts.readmission);
-        this.requester = new SnapshotRequester(raft, peers, snapshots, retryNanos);
+        this.requester = new SnapshotRequester(raft, peers, snapshots, repairer, retryNanos);
         this.lostSnapshot = journal.lostSnapshot();
         journal.recoveredDamage().forEach(damaged::add);
     }
@@ -123,11 +125,12 @@ public final class RepairCoordinator {
         Status status = raft.status();
         long from = Math.max(first, status.firstLogIndex());
         long to = Math.min(last, status.lastLogIndex());
+        boolean continuesKnownDamage = damaged.get(from - 1) != null;
         boolean isNew = false;
         for (long index = from; index <= to; index++) {
             isNew |= damaged.add(new DamagedEntry(index, raft.term(index), true, false, where));
         }
-        if (isNew) {
+        if (isNew && !continuesKnownDamage) {
             LOG.log(
                     Level.WARNING,
                     "log entries %d to %d are damaged (%s); repairing them. Check this member's disk"
@@ -151,7 +154,8 @@ public final class RepairCoordinator {
                             isStateLost()
                                     ? new RepairMessage.SnapshotResponse(null, false)
                                     : snapshots.offerForRepair(minIndex, raft, now));
-            case RepairMessage.SnapshotResponse response -> requester.onResponse(from, response);
+            case RepairMessage.SnapshotResponse response ->
+                    requester.onResponse(from, message.term(), response);
             case null -> {}
         }
         return true;
@@ -175,6 +179,22 @@ public final class RepairCoordinator {
         }
     }
 
+    /** Called when a download is durable. The snapshot may take the place of suspect entries. */
+    void onDownloaded(Snapshot snapshot, long now) {
+        long index = snapshot.lastIncludedIndex();
+        boolean replacesSuspects = repairer.trustEntriesOf(snapshot);
+        if (replacesSuspects) {
+            snapshots.needSnapshotFor(index);
+        }
+        snapshots.onDownloaded(snapshot, raft, step);
+        if (replacesSuspects) {
+            snapshots.compactPast(index, raft, step, now);
+            Check.that(
+                    raft.status().firstLogIndex() > index,
+                    "the entries that a snapshot has replaced were not compacted");
+        }
+    }
+
     /** Called when a snapshot has replaced the whole log. */
     void onLogReset() {
         damaged.remove(0, Long.MAX_VALUE);
@@ -182,6 +202,9 @@ public final class RepairCoordinator {
 
     /** Called at the end of each turn. */
     void update(long now) {
+        if (snapshots.isRebasing()) {
+            return;
+        }
         if (lostSnapshot != null) {
             continueWithoutState(lostSnapshot);
         }
@@ -257,15 +280,25 @@ public final class RepairCoordinator {
 
     private boolean isHopeless(RepairAttempt attempt) {
         long index = attempt.entry.index();
-        // A leader resends a suspect entry, and a snapshot may cover any entry.
         return index > dispatcher.dispatchedIndex()
-                && index < journal.firstSuspectIndex()
+                && (index < journal.firstSuspectIndex() || isBeyondResend(attempt))
                 && !isPrefixLost()
                 && !requester.isPromised()
                 && (index <= raft.status().commitIndex()
                         || !attempt.isAbsentAtMajority(raft.members()))
                 && peers.others().stream()
                         .allMatch(peer -> peers.isIncapable(peer) || attempt.cannotHelp(peer));
+    }
+
+    /**
+     * Whether no leader can resend a suspect entry. The configuration may be what is damaged, so
+     * every server that has connected counts too.
+     */
+    private boolean isBeyondResend(RepairAttempt attempt) {
+        return attempt.entry.wasDurable()
+                && !raft.members().voters().isEmpty()
+                && peers.others().stream().allMatch(attempt::cannotHelp)
+                && peers.connected().stream().allMatch(attempt::cannotHelp);
     }
 
     private boolean isStuck(RepairAttempt attempt, long now) {

@@ -52,9 +52,12 @@ final class RepairPeers {
 
     /** The peers to ask. They need not be members: the configuration may be what is damaged. */
     List<ServerId> capable() {
-        return versions.advertisers().stream()
-                .filter(peer -> !peer.equals(config.self()) && !isIncapable(peer))
-                .toList();
+        return connected().stream().filter(peer -> !isIncapable(peer)).toList();
+    }
+
+    /** The servers that have connected since this member started. */
+    List<ServerId> connected() {
+        return versions.advertisers().stream().filter(peer -> !peer.equals(config.self())).toList();
     }
 
     /** Whether {@code peer} is known to take no repair messages from this member. */

@@ -361,7 +361,9 @@ final class SnapshotCoordinator<R> {
     /** Responds to a peer that needs a snapshot that includes {@code minIndex}. */
     SnapshotResponse offerForRepair(long minIndex, Raft raft, long now) {
         Status status = raft.status();
-        if (status.lastApplied() < Math.max(1, minIndex)) {
+        // The response carries the durable term, which must be one that has committed the snapshot.
+        if (status.lastApplied() < Math.max(1, minIndex)
+                || raft.durableTerm() != status.currentTerm()) {
             return new SnapshotResponse(null, false);
         }
         if (transfers != null && isDurable()) {

@@ -24,6 +24,7 @@ final class SnapshotRequester {
     private final Raft raft;
     private final RepairPeers peers;
     private final SnapshotCoordinator<?> snapshots;
+    private final LogRepairer repairer;
     private final long retryNanos;
 
     private @Nullable ServerId source;
@@ -31,8 +32,18 @@ final class SnapshotRequester {
     private long askedNanos;
     private boolean promised;
 
+    /** A peer is passed over after this many responses without an offer. It doubles each time. */
+    private long waitsMax = 64;
+
+    private long waits;
+
     SnapshotRequester(
-            Raft raft, RepairPeers peers, SnapshotCoordinator<?> snapshots, long retryNanos) {
+            Raft raft,
+            RepairPeers peers,
+            SnapshotCoordinator<?> snapshots,
+            LogRepairer repairer,
+            long retryNanos) {
+        this.repairer = repairer;
         this.raft = raft;
         this.peers = peers;
         this.snapshots = snapshots;
@@ -56,6 +67,7 @@ final class SnapshotRequester {
         if (source == null || requestsLeft == 0) {
             source = nextSource();
             requestsLeft = REQUESTS_MAX;
+            waits = 0;
             promised = false;
         }
         if (source != null) {
@@ -77,14 +89,18 @@ final class SnapshotRequester {
         return capable.get((capable.indexOf(source) + 1) % capable.size());
     }
 
-    void onResponse(ServerId from, SnapshotResponse response) {
+    void onResponse(ServerId from, long term, SnapshotResponse response) {
         if (!from.equals(source) || snapshots.neededIndex() == 0) {
             return;
         }
         Snapshot offer = response.offer();
         promised = offer != null || response.preparing();
+        if (offer == null && promised && ++waits > waitsMax) {
+            waitsMax *= 2;
+            promised = false;
+        }
         requestsLeft = promised ? REQUESTS_MAX : 0;
-        if (offer != null && isCommittedHere(offer)) {
+        if (offer != null && mayDownload(offer, term)) {
             snapshots.fetch(new Output.FetchSnapshot(from, offer));
         }
     }
@@ -93,10 +109,15 @@ final class SnapshotRequester {
      * A snapshot must not become durable before a term that has committed it, or the member could
      * restart with it and follow an older leader.
      */
-    private boolean isCommittedHere(Snapshot offer) {
+    private boolean mayDownload(Snapshot offer, long senderTerm) {
         Status status = raft.status();
+        boolean committedHere =
+                offer.lastIncludedIndex() <= status.commitIndex()
+                        && raft.durableTerm() == status.currentTerm();
+        // The commit index cannot pass a suspect entry, so the sender's term has to do.
+        boolean committedThere =
+                repairer.mayTrustEntriesOf(offer) && raft.durableTerm() >= senderTerm;
         return offer.lastIncludedIndex() >= snapshots.neededIndex()
-                && offer.lastIncludedIndex() <= status.commitIndex()
-                && raft.durableTerm() == status.currentTerm();
+                && (committedHere || committedThere);
     }
 }
