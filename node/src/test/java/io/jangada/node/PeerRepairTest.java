@@ -46,7 +46,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
     /** Writes enough to push the earlier entries out of the members' caches. */
     private void evictCaches() {
         for (int i = 0; i < 200; i++) {
-            var unused = world.await(world.leader().add(0));
+            var _ = world.await(world.leader().add(0));
         }
     }
 
@@ -147,7 +147,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
         write(A);
         VirtualMember leader = world.leader();
         world.lost = message -> message instanceof Message.AppendEntries;
-        var unused = leader.add(B);
+        var _ = leader.add(B);
         world.run(1000 * MS);
         damage(leader, B);
         restartAll();
@@ -258,7 +258,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
         startCluster(new VirtualCluster(1, 3), 2);
         write(B);
         Members changed = world.members().withAddresses(Bytes.utf8(Long.toString(A)));
-        var unused = world.await(world.leader().member.changeMembers(world.members(), changed));
+        var _ = world.await(world.leader().member.changeMembers(world.members(), changed));
         write(C);
         world.all().forEach(one -> damage(one, A));
 
