@@ -94,6 +94,11 @@ public final class NodeMetrics {
         return driver.repairs().awaitsSnapshot();
     }
 
+    /** Returns whether a peer is preparing or sending the snapshot that the member awaits. */
+    public boolean isRepairSnapshotPromised() {
+        return driver.repairs().isSnapshotPromised();
+    }
+
     /** Returns the bytes of the log that scrubbing has read since the member started. */
     public long scrubbedBytes() {
         return journal.scrubbedBytes();

@@ -349,4 +349,8 @@ public final class RepairCoordinator {
     public boolean awaitsSnapshot() {
         return snapshots.neededIndex() > 0;
     }
+
+    public boolean isSnapshotPromised() {
+        return requester.isPromised();
+    }
 }

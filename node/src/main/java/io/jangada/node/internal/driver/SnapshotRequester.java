@@ -30,7 +30,7 @@ final class SnapshotRequester {
     private @Nullable ServerId source;
     private int requestsLeft;
     private long askedNanos;
-    private boolean promised;
+    private volatile boolean promised;
 
     /** A peer is passed over after this many responses without an offer. It doubles each time. */
     private long waitsMax = 64;
@@ -50,7 +50,7 @@ final class SnapshotRequester {
         this.retryNanos = retryNanos;
     }
 
-    /** Whether a peer is preparing or sending the snapshot. */
+    /** Whether a peer is preparing or sending the snapshot. Any thread may call this. */
     boolean isPromised() {
         return promised;
     }
