@@ -8,6 +8,7 @@ import io.jangada.kv.engine.StorageEngine;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -143,6 +144,31 @@ public final class RocksDbDirectory implements EngineDirectory {
     /** Whether an engine or an import of this directory lacks disk space. Thread-safe. */
     public synchronized boolean isDiskFull() {
         return space.isFull() || engines.stream().anyMatch(RocksDbEngine::isDiskFull);
+    }
+
+    /** Returns the table files of the active engine; none unless it is open. Thread-safe. */
+    public List<Path> tableFiles() {
+        return activeEngines().stream().flatMap(engine -> engine.tableFiles().stream()).toList();
+    }
+
+    private synchronized List<RocksDbEngine> activeEngines() {
+        return engines.stream().filter(engine -> engine.directory().equals(active)).toList();
+    }
+
+    /**
+     * Reads one of the {@link #tableFiles} from disk, and checks the checksum of every block. A
+     * file that the engine no longer uses passes. Thread-safe.
+     *
+     * @throws EngineException if the file is corrupt or cannot be read; the engine keeps working
+     */
+    public void verifyTable(Path file) {
+        try {
+            TableVerifier.verify(file);
+        } catch (RocksDBException error) {
+            if (tableFiles().contains(file)) {
+                throw RocksDbErrors.translate(root, error);
+            }
+        }
     }
 
     @Override
@@ -307,11 +333,7 @@ public final class RocksDbDirectory implements EngineDirectory {
     @Override
     public String setAside() {
         requireWritable();
-        List<RocksDbEngine> open;
-        synchronized (this) {
-            open = engines.stream().filter(engine -> engine.directory().equals(active)).toList();
-        }
-        open.forEach(RocksDbEngine::close);
+        activeEngines().forEach(RocksDbEngine::close);
         synchronized (this) {
             try {
                 Path target = files.setAside();

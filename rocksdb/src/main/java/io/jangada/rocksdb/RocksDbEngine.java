@@ -14,6 +14,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -229,6 +230,20 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public void verify() {
         callWhenSpaceIsFree(database.db::verifyChecksum);
+    }
+
+    /** The table files that the engine uses now; none once it is closed. */
+    List<Path> tableFiles() {
+        if (!database.tryAcquire()) {
+            return List.of();
+        }
+        try {
+            return database.db.getLiveFilesMetaData().stream()
+                    .map(table -> Path.of(directory().toString(), table.fileName()))
+                    .toList();
+        } finally {
+            database.release();
+        }
     }
 
     private void callWhenSpaceIsFree(Call call) {

@@ -1,0 +1,36 @@
+package io.jangada.rocksdb;
+
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+import java.nio.file.Path;
+
+/** Checks every block of one table file, independently of the engine and its block cache. */
+final class TableVerifier {
+    private TableVerifier() {}
+
+    /** Bypasses the page cache too, if the file system allows that. */
+    static void verify(Path file) throws RocksDBException {
+        try {
+            verify(file, true);
+        } catch (RocksDBException direct) {
+            if (RocksDbErrors.translate(file, direct).isCorruption()) {
+                throw direct;
+            }
+            verify(file, false);
+        }
+    }
+
+    private static void verify(Path file, boolean direct) throws RocksDBException {
+        try (Options options = new Options()) {
+            options.setUseDirectReads(direct)
+                    .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+            try (SstFileReader reader = new SstFileReader(options)) {
+                reader.open(file.toString());
+                reader.verifyChecksum();
+            }
+        }
+    }
+}
