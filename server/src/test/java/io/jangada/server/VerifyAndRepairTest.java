@@ -80,6 +80,10 @@ final class VerifyAndRepairTest {
      * Flips one bit of {@code text} in the first file that has it and starts with {@code prefix}.
      */
     private Path corrupt(String prefix, String text) throws IOException {
+        return corrupt(data, prefix, text);
+    }
+
+    private static Path corrupt(Path data, String prefix, String text) throws IOException {
         byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
         try (Stream<Path> files = Files.list(data.resolve("member"))) {
             for (Path file : files.sorted().toList()) {
@@ -267,6 +271,40 @@ final class VerifyAndRepairTest {
             first.awaitReady();
             assertThat(first.replica().store().keys()).isEqualTo(5);
         }
+    }
+
+    @Test
+    void damagedEntryIsLeftToThePeersUnlessTheRepairIsForced() throws Exception {
+        List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
+        String[] flags = {"--election-timeout=1000", IN_MEMORY};
+        try (TestMember first = TestMember.launch(data, ports, 0, flags);
+                TestMember second = TestMember.launch(data, ports, 1, flags)) {
+            first.awaitReady();
+            second.awaitReady();
+            for (int i = 1; i <= 20; i++) {
+                var _ =
+                        SessionCalls.kv(first.channel())
+                                .put(SessionCalls.put("key-%03d".formatted(i), "some value"));
+            }
+        }
+        String member = data.resolve("m0").toString();
+        Path _ = corrupt(Path.of(member), "segment-", "key-011");
+        Map<String, String> before = contents();
+
+        CommandResult verify = CommandResult.run("verify", "-w", "json", member);
+        assertThat(verify.exit()).isOne();
+        assertThat(verify.out())
+                .contains("\"damaged\":true,\"starts\":true,", "fetch it from another member");
+        CommandResult unforced = CommandResult.run("repair", "--yes", member);
+        assertThat(unforced.exit()).as(unforced.err()).isZero();
+        assertThat(unforced.out()).contains("nothing to repair", "fetches its damaged log entries");
+        assertThat(CommandResult.run("repair", "--force", member).out())
+                .contains("  lost           at least entries ", "dry run");
+        assertThat(contents()).isEqualTo(before);
+
+        CommandResult forced = CommandResult.run("repair", "--yes", "--force", member);
+        assertThat(forced.exit()).as(forced.err()).isZero();
+        assertThat(CommandResult.run("verify", member).out()).endsWith("  sound\n");
     }
 
     @Test

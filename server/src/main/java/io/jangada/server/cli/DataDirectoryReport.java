@@ -186,6 +186,11 @@ record DataDirectoryReport(
         return findings.stream().anyMatch(finding -> finding.effect() == Finding.Effect.REFUSED);
     }
 
+    /** Whether the log has damaged entries that the member would fetch from its peers. */
+    boolean awaitsEntries() {
+        return findings.stream().anyMatch(finding -> finding.effect() == Finding.Effect.SUSPECT);
+    }
+
     /**
      * Whether {@code jangada repair} can proceed, because no finding needs another remedy first.
      */

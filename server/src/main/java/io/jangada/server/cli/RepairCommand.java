@@ -67,13 +67,12 @@ public final class RepairCommand implements Callable<Integer> {
         DataDirectoryReport report =
                 DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
         boolean storeCorrupt = report.store().corruption() != null;
-        if (!report.preventsStart() && storeCorrupt) {
-            return replaceStore(report, "its log or the other members");
-        }
-        if (!report.preventsStart()) {
-            System.out.println(
-                    directory + ": nothing to repair; the server can start on this directory");
-            return 0;
+        // Without its peers, a member with damaged entries can only start once they are cut off.
+        boolean cutsDamage = force && report.awaitsEntries() && !plan(report).damages().isEmpty();
+        if (!report.preventsStart() && !cutsDamage) {
+            return storeCorrupt
+                    ? replaceStore(report, "its log or the other members")
+                    : endWithoutRepair(report);
         }
         if (!report.isRepairable()) {
             System.err.println(
@@ -104,6 +103,17 @@ public final class RepairCommand implements Callable<Integer> {
             return EXIT_CORRUPT;
         }
         return yes ? execute(report) : endDryRun();
+    }
+
+    private int endWithoutRepair(DataDirectoryReport report) {
+        System.out.println(
+                directory
+                        + ": nothing to repair; the server can start on this directory"
+                        + (report.awaitsEntries()
+                                ? ", and fetches its damaged log entries from the other members."
+                                        + " If those are lost, --force discards the entries"
+                                : ""));
+        return 0;
     }
 
     private static int endDryRun() {
