@@ -288,6 +288,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: jangada_log_damaged_entries_found_total{job="jangada", instance="a"}
+        values: 0x5 1x30
+      - series: jangada_store_damaged_files{job="jangada", instance="a"}
+        values: 0x35
+      - series: jangada_awaits_repair_snapshot{job="jangada", instance="a"}
+        values: 0x35
+    alert_rule_test:
+      - {alertname: JangadaStorageDamaged, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaStorageDamaged
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a has found damage in its log or its store.
+              runbook: docs/operations.md#a-damaged-log
+
+  - interval: 1m
+    input_series:
       - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="a", use="server", subject="CN=a", serial="1"}
         values: 1210200x30
       - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="b", use="server", subject="CN=b", serial="2"}

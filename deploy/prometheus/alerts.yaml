@@ -150,6 +150,18 @@ groups:
           summary: Member {{ $labels.instance }} has found a corrupt snapshot on its disk.
           runbook: docs/operations.md#verify-a-data-directory
 
+      # Damage that a member finds at its start is already counted in its first sample.
+      - alert: JangadaStorageDamaged
+        expr: >-
+          jangada_log_damaged_entries_found_total{job=~".*jangada.*"}
+          + jangada_store_damaged_files{job=~".*jangada.*"}
+          + jangada_awaits_repair_snapshot{job=~".*jangada.*"} > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.instance }} has found damage in its log or its store.
+          runbook: docs/operations.md#a-damaged-log
+
       - alert: JangadaCertificateExpiring
         expr: >-
           min without (serial) (jangada_certificate_expiry_timestamp_seconds{job=~".*jangada.*"})

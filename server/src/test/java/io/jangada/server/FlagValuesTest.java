@@ -36,6 +36,7 @@ final class FlagValuesTest {
         return String.valueOf(
                 switch (flag) {
                     case "snapshot-count" -> config.snapshots().entries();
+                    case "scrub-interval" -> config.scrubInterval();
                     case "max-request-bytes" -> config.requestBytesMax();
                     case "max-txn-ops" -> config.txnOpsMax();
                     case "max-learners" -> config.learnersMax();
@@ -68,6 +69,8 @@ final class FlagValuesTest {
                     snapshot-count | 10_000 | 10000
                     snapshot-count | 09 | 9
                     snapshot-count | 1e+06 | 1000000
+                    scrub-interval | 0 | PT0S
+                    scrub-interval | 24h | PT24H
                     max-request-bytes | 10485760 | 10485760
                     max-learners | -1 | 0
                     max-concurrent-streams | 0 | 4294967295
@@ -107,6 +110,7 @@ final class FlagValuesTest {
                     """
                     max-request-bytes | 0 | 1
                     max-txn-ops | 0 | 1
+                    scrub-interval | 1ms | PT0.1S
                     max-txn-ops | 4294967296 | 2147483647
                     snapshot-count | 18446744073709551615 | 9223372036854775807
                     snapshot-count | 010 | 8

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -190,6 +191,28 @@ final class StoreDirectoryTest {
 
         Files.write(table, intact);
         assertServesKeys();
+    }
+
+    @Test
+    void scrubbingReportsACorruptTableAndTheOnlyMemberKeepsServing() throws Exception {
+        try (TestMember member = start(data);
+                Client client = member.client().build()) {
+            member.awaitLatestClusterVersion();
+            client.put("cold", new Random(1).longs(5000).boxed().toList().toString());
+        }
+        try (TestMember member = start(data, "--scrub-interval=100ms");
+                Client client = member.client().build()) {
+            MetricsScrape.await(member, "jangada_store_scrub_passes_total", passes -> passes > 0);
+            MetricsScrape.await(member, "jangada_log_scrub_passes_total", passes -> passes > 0);
+            MetricsScrape intact = MetricsScrape.of(member);
+            assertThat(intact.value("jangada_log_scrubbed_bytes_total")).isPositive();
+            assertThat(intact.value("jangada_store_damaged_files")).isZero();
+
+            String _ = StoreFiles.corruptValues(data);
+
+            MetricsScrape.await(member, "jangada_store_damaged_files", files -> files == 1);
+            client.put("key", "value");
+        }
     }
 
     private void assertRefused(String reason, String... flags) {

@@ -1,9 +1,13 @@
 package io.jangada.server;
 
+import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -23,13 +27,37 @@ public final class StoreFiles {
     /** Flips a byte in the middle of the largest table, and returns the name of that file. */
     public static String corruptValues(Path data) throws IOException {
         Path table = largestTable(data);
-        try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
-            file.seek(file.length() / 2);
-            int old = file.read();
-            file.seek(file.length() / 2);
-            file.write(~old);
-        }
+        flipMiddle(table);
         return table.getFileName().toString();
+    }
+
+    /** Flips a byte in every table of a member, which may be running and replacing its files. */
+    public static void corruptAllTables(Path data) throws IOException {
+        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+            for (File table : list(engine, ".*[.]sst")) {
+                try {
+                    flipMiddle(table.toPath());
+                } catch (NoSuchFileException _) {
+                    // A compaction has replaced it.
+                }
+            }
+        }
+    }
+
+    private static File[] list(File directory, String pattern) {
+        File[] files = directory.listFiles((_, name) -> name.matches(pattern));
+        return files == null ? new File[0] : files;
+    }
+
+    private static void flipMiddle(Path table) throws IOException {
+        try (FileChannel file =
+                FileChannel.open(table, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            long middle = file.size() / 2;
+            ByteBuffer old = ByteBuffer.allocate(1);
+            if (file.read(old, middle) == 1) {
+                file.write(ByteBuffer.wrap(new byte[] {(byte) ~old.get(0)}), middle);
+            }
+        }
     }
 
     /** Deletes {@code store} with all its contents. */

@@ -206,6 +206,13 @@ public final class KnownFlags {
                                         + " that slow followers can catch up without one. At most"
                                         + " 32 MiB are kept."),
                             new Flag(
+                                    "scrub-interval",
+                                    TIME,
+                                    "10m",
+                                    "Pause before each pass that reads the log or the store back"
+                                            + " from disk, to find damage while other members can"
+                                            + " repair it; 0 turns that off. Not in etcd."),
+                            new Flag(
                                     "memory-budget-bytes",
                                     "BYTES",
                                     "the container's memory limit, or 536870912, which is 512 MiB",

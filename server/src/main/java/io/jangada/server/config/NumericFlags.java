@@ -31,6 +31,8 @@ final class NumericFlags {
     private static final Duration PROGRESS_DEFAULT = Duration.ofMinutes(10);
     private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
     private static final Duration RETENTION_MIN = Duration.ofMillis(100);
+    private static final Duration SCRUB_INTERVAL_MIN = Duration.ofMillis(100);
+    private static final Duration SCRUB_INTERVAL_MAX = Duration.ofDays(365);
 
     /** gRPC raises a shorter interval to this in etcd, too. */
     private static final Duration KEEPALIVE_MIN = Duration.ofSeconds(1);
@@ -198,6 +200,18 @@ final class NumericFlags {
         String name = "watch-progress-notify-interval";
         Duration interval = duration(name, "0");
         return interval.isPositive() ? atLeast(name, interval, PROGRESS_MIN) : PROGRESS_DEFAULT;
+    }
+
+    /** Returns zero if scrubbing is off. */
+    Duration scrubInterval() throws StartupException {
+        String name = "scrub-interval";
+        Duration interval = duration(name, "10m");
+        if (interval.isNegative() || interval.compareTo(SCRUB_INTERVAL_MAX) > 0) {
+            throw new StartupException(
+                    "--%s must be between 0 and %dh, was %s"
+                            .formatted(name, SCRUB_INTERVAL_MAX.toHours(), flags.text(name, "")));
+        }
+        return interval.isZero() ? interval : atLeast(name, interval, SCRUB_INTERVAL_MIN);
     }
 
     /** Returns null if auto-compaction is off. */

@@ -45,6 +45,8 @@ import java.util.stream.Stream;
  * @param heartbeatMillis the interval between a leader's heartbeats
  * @param electionMillis election timeouts are randomized between this value and twice it
  * @param snapshots when snapshots are taken, and how much log is kept
+ * @param scrubInterval the pause before each pass that reads the log or the store back; zero turns
+ *     scrubbing off
  * @param memoryBudgetBytes the configured {@link MemoryBudget}, or 0 if none is set
  * @param quotaBytes the quota that this member asks for; see {@link ClusterQuota}
  * @param isQuotaSet whether a flag sets that quota
@@ -86,6 +88,7 @@ public record ServerConfig(
         int heartbeatMillis,
         int electionMillis,
         SnapshotPolicy snapshots,
+        Duration scrubInterval,
         long memoryBudgetBytes,
         long quotaBytes,
         boolean isQuotaSet,
@@ -170,6 +173,7 @@ public record ServerConfig(
                         (int) numbers.inRange("heartbeat-interval", 100, 1, ELECTION_MILLIS_MAX),
                         (int) numbers.inRange("election-timeout", 1000, 1, ELECTION_MILLIS_MAX),
                         snapshots(numbers),
+                        numbers.scrubInterval(),
                         numbers.memoryBudgetBytes(
                                 HeapSizing.limitBytes(), HeapSizing.derivedHeapBytes() > 0),
                         quota == 0 ? DEFAULT_QUOTA_BYTES : quota,

@@ -122,6 +122,10 @@ public final class StoreDirectory implements AutoCloseable {
         return database;
     }
 
+    RocksDbDirectory engines() {
+        return engines;
+    }
+
     /** The free space that the log must leave for the store. Any thread. */
     long headroomBytes() {
         return opened && database.isDurable() ? engines.headroomBytes() : 0;

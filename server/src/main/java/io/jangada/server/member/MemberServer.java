@@ -7,6 +7,7 @@ import io.jangada.kv.Result;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.LatencyListener;
 import io.jangada.node.Node;
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
@@ -15,6 +16,7 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
@@ -29,6 +31,7 @@ import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.MemberChangeValidator;
@@ -104,6 +107,7 @@ public final class MemberServer implements AutoCloseable {
     private final AutoCompaction compaction;
     private final ClusterVersionLog versionLog;
     private final AttributePublisher publisher;
+    private final StoreScrubber scrubber;
     private final ClientFrontend frontend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -122,6 +126,7 @@ public final class MemberServer implements AutoCloseable {
             AutoCompaction compaction,
             ClusterVersionLog versionLog,
             AttributePublisher publisher,
+            StoreScrubber scrubber,
             ClientFrontend frontend) {
         this.config = config;
         this.store = store;
@@ -136,6 +141,7 @@ public final class MemberServer implements AutoCloseable {
         this.compaction = compaction;
         this.versionLog = versionLog;
         this.publisher = publisher;
+        this.scrubber = scrubber;
         this.frontend = frontend;
     }
 
@@ -193,6 +199,8 @@ public final class MemberServer implements AutoCloseable {
         Node<Result> node =
                 node(config, nodeConfig, data, machine, timed, removalMarker, attributes);
         node.addListener(timeline);
+        node.setScrubPolicy(
+                new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
         quota.readMembersFrom(node::members);
         events.readTermFrom(() -> node.status().currentTerm());
         MemberView memberView =
@@ -215,6 +223,8 @@ public final class MemberServer implements AutoCloseable {
         PeerReports peerReports = new PeerReports(replica, transport::ask, System::nanoTime);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         DurationHistogram walWriteLatency = measureWalWrites(node);
+        StoreScrubber scrubber =
+                new StoreScrubber(store, config.scrubInterval(), () -> hasOtherVoters(node), stop);
         try {
             ClientFrontend frontend =
                     frontend(
@@ -229,7 +239,7 @@ public final class MemberServer implements AutoCloseable {
                             machine.writeBudgets(),
                             walWriteLatency,
                             new PeerMetrics(replica.self(), transport, timed),
-                            new StoreMetrics(database),
+                            new StoreMetrics(database, scrubber),
                             new ClusterStateReader.Sources(
                                     peerReports,
                                     timeline,
@@ -250,6 +260,7 @@ public final class MemberServer implements AutoCloseable {
                     new AutoCompaction(replica, config.compaction()),
                     new ClusterVersionLog(node, attributes, config.maxClusterVersion()),
                     new AttributePublisher(config, replica, attributes, quota),
+                    scrubber,
                     frontend);
         } catch (StartupException refused) {
             watchDispatcher.close();
@@ -464,6 +475,7 @@ public final class MemberServer implements AutoCloseable {
             if (tryLinearizableRead() && publisher.publish()) {
                 publisher.start();
                 versionLog.start();
+                scrubber.start();
                 tokens.markCaughtUp();
                 health.setServing(true);
                 LOG.log(Level.INFO, "ready to serve client requests");
@@ -473,10 +485,11 @@ public final class MemberServer implements AutoCloseable {
                 lastLogNanos = System.nanoTime();
                 String message =
                         NotReadyMessage.of(
-                                replica.status(),
-                                replica.stats(),
-                                bootGuard,
-                                replica.counters().snapshotLoad());
+                                        replica.status(),
+                                        replica.stats(),
+                                        bootGuard,
+                                        replica.counters().snapshotLoad())
+                                + NotReadyMessage.describeRepairs(node.metrics());
                 LOG.log(Level.INFO, message);
                 progress.accept(message);
             }
@@ -493,11 +506,23 @@ public final class MemberServer implements AutoCloseable {
 
     /** Whether the configuration has a voter besides this member. */
     boolean hasOtherVoters() {
-        return node.members().voters().stream().anyMatch(voter -> !voter.equals(replica.self()));
+        return hasOtherVoters(node);
     }
 
-    boolean knowsLeader() {
-        return replica.leader() != null;
+    private static boolean hasOtherVoters(Node<?> node) {
+        ServerId self = node.status().self();
+        return node.members().voters().stream().anyMatch(voter -> !voter.equals(self));
+    }
+
+    /**
+     * Whether a peer is replacing this member's lost store, or can be expected to. A leader alone
+     * is no such sign while the member asks for a snapshot: it may have lost its store too.
+     */
+    boolean isAidedByPeer() {
+        NodeMetrics metrics = node.metrics();
+        return metrics.isRepairSnapshotPromised()
+                || replica.stats().snapshotExpected() > 0
+                || (replica.leader() != null && !metrics.awaitsRepairSnapshot());
     }
 
     /** Says which corrupt store a peer's snapshot must replace; null if the member awaits none. */
@@ -537,6 +562,7 @@ public final class MemberServer implements AutoCloseable {
         leaseRenewals.close();
         compaction.close();
         versionLog.close();
+        scrubber.close();
         publisher.close();
         try (node) {
             frontend.close();

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -24,8 +25,8 @@ public final class MemberSupervisor implements AutoCloseable {
     /** A disk that keeps corrupting data needs an operator, not another copy from a peer. */
     static final int REBUILDS_PER_HOUR_MAX = 3;
 
-    /** How long a member whose store was set aside waits without a leader, in election timeouts. */
-    private static final int LEADERLESS_TIMEOUTS_MAX = 60;
+    /** How long a member whose store was set aside waits without help, in election timeouts. */
+    private static final int UNAIDED_TIMEOUTS_MAX = 60;
 
     private static final int CAUSES_MAX = 16;
 
@@ -44,6 +45,9 @@ public final class MemberSupervisor implements AutoCloseable {
         final StoreDirectory store;
         final CompletableFuture<MemberServer> member = new CompletableFuture<>();
 
+        /** Both the node and the scrubber may report one corruption. */
+        final AtomicBoolean isReported = new AtomicBoolean();
+
         /** Set before the member is closed for a rebuild. */
         volatile @Nullable EngineException corruption;
 
@@ -59,7 +63,7 @@ public final class MemberSupervisor implements AutoCloseable {
             EngineException found = findCorruption(cause);
             if (found == null) {
                 stop.fatal(reason, cause);
-            } else {
+            } else if (!isReported.getAndSet(true)) {
                 // Closing joins the thread that reports the failure.
                 Thread.ofPlatform()
                         .daemon()
@@ -143,7 +147,7 @@ public final class MemberSupervisor implements AutoCloseable {
             throws StartupException, InterruptedException {
         do {
             MemberServer member = member();
-            if (member.awaitReady(progress.andThen(new LeaderlessCheck(member)))) {
+            if (member.awaitReady(progress.andThen(new StalledRebuildCheck(member)))) {
                 onReady.run();
             }
             member.awaitClosed();
@@ -160,23 +164,23 @@ public final class MemberSupervisor implements AutoCloseable {
     }
 
     /** Stops a member that needs a peer's snapshot when no peer seems able to send one. */
-    private final class LeaderlessCheck implements Consumer<String> {
+    private final class StalledRebuildCheck implements Consumer<String> {
         private final MemberServer member;
-        private long leaderSeenNanos = System.nanoTime();
+        private long aidedNanos = System.nanoTime();
 
-        LeaderlessCheck(MemberServer member) {
+        StalledRebuildCheck(MemberServer member) {
             this.member = member;
         }
 
         @Override
         public void accept(String notReady) {
             String setAside = member.describeAwaitedStore();
-            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - leaderSeenNanos);
-            if (setAside == null || member.knowsLeader()) {
-                leaderSeenNanos = System.nanoTime();
-            } else if (waitedMillis >= (long) LEADERLESS_TIMEOUTS_MAX * config.electionMillis()) {
+            long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - aidedNanos);
+            if (setAside == null || member.isAidedByPeer()) {
+                aidedNanos = System.nanoTime();
+            } else if (waitedMillis >= (long) UNAIDED_TIMEOUTS_MAX * config.electionMillis()) {
                 stop.fatal(
-                        "%s; for %d s there was no leader to send another; start this member again once a majority of intact members runs, or recover the cluster from an intact member or a backup"
+                        "%s; for %d s no other member could send another; start this member again once a majority runs and one of them is intact, or recover the cluster from an intact member or a backup"
                                 .formatted(setAside, waitedMillis / 1000),
                         null);
             }

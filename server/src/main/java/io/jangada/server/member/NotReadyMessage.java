@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.RefusalAdvice;
@@ -31,6 +32,15 @@ final class NotReadyMessage {
     static String of(Status status, Stats stats, SnapshotLoadProgress load) {
         String loading = load.describe();
         return NOT_YET + (loading == null ? reason(status, stats) : loading);
+    }
+
+    /** Returns what to append to the line while the member repairs its storage; else nothing. */
+    static String describeRepairs(NodeMetrics metrics) {
+        if (metrics.awaitsRepairSnapshot()) {
+            return "; this member needs another member's snapshot to repair its store";
+        }
+        int damaged = metrics.damagedEntries();
+        return damaged == 0 ? "" : "; " + damaged + " damaged log entries are not repaired yet";
     }
 
     private static String reason(Status status, Stats stats) {

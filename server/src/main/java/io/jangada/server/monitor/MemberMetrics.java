@@ -49,6 +49,7 @@ public final class MemberMetrics {
         writeProposals(out);
         writeStore(out);
         writeJangada(out);
+        RepairMetrics.write(replica.nodeMetrics(), out);
         SessionMetrics.write(replica.sessionStats(), out);
         out.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",

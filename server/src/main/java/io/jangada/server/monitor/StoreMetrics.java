@@ -2,13 +2,16 @@ package io.jangada.server.monitor;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.metrics.PrometheusWriter;
 
 /** The metrics of the storage engine. */
 public final class StoreMetrics {
     private final DurableDatabase database;
+    private final StoreScrubber scrubber;
 
-    public StoreMetrics(DurableDatabase database) {
+    public StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
+        this.scrubber = scrubber;
         this.database = database;
     }
 
@@ -27,5 +30,14 @@ public final class StoreMetrics {
                 "Index of the last log entry that this member's storage engine is known to have"
                         + " flushed.",
                 database.lastDurableIndex());
+        out.counter(
+                "jangada_store_scrub_passes_total",
+                "Total number of complete passes of scrubbing over the store's files.",
+                scrubber.passes());
+        out.gauge(
+                "jangada_store_damaged_files",
+                "Number of the store's files that the latest pass of scrubbing found corrupt or"
+                        + " unreadable, and that this member still uses.",
+                scrubber.damagedFiles());
     }
 }

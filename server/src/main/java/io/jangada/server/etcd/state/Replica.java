@@ -16,6 +16,7 @@ import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
@@ -279,6 +280,10 @@ public final class Replica {
     /** See {@link Node#memberVersions}. */
     public Map<ServerId, VersionSupport> memberVersions() {
         return node.memberVersions();
+    }
+
+    public NodeMetrics nodeMetrics() {
+        return node.metrics();
     }
 
     public Stats stats() {
