@@ -50,6 +50,7 @@ final class MemberMeters {
         meters.registerLog();
         meters.registerQueues();
         meters.registerSnapshots();
+        meters.registerRepairs();
         meters.registerSessions();
     }
 
@@ -183,6 +184,38 @@ final class MemberMeters {
                 null,
                 "Snapshots of this member that were found corrupt",
                 node -> node.stats().snapshotsDamaged());
+    }
+
+    private void registerRepairs() {
+        gauge(
+                "jangada.log.damaged",
+                ENTRIES,
+                "Entries that are damaged and not repaired yet",
+                node -> node.metrics().damagedEntries());
+        counter(
+                "jangada.log.damage.found",
+                ENTRIES,
+                "Entries that the member has found damaged",
+                node -> node.metrics().damagedEntriesFound());
+        counter(
+                "jangada.log.repaired",
+                ENTRIES,
+                "Damaged entries of which the member has stored an intact copy",
+                node -> node.metrics().entriesRepaired());
+        flag(
+                "jangada.repair.snapshot.awaited",
+                "1 while the member applies nothing until a peer's snapshot repairs its state",
+                node -> node.metrics().awaitsRepairSnapshot());
+        counter(
+                "jangada.scrub.read",
+                BYTES,
+                "Size of the log that scrubbing has read back",
+                node -> node.metrics().scrubbedBytes());
+        counter(
+                "jangada.scrub.passes",
+                null,
+                "Complete passes of scrubbing over the log",
+                node -> node.metrics().scrubPasses());
     }
 
     private void registerSessions() {
