@@ -1,6 +1,7 @@
 package io.jangada.server.console;
 
 import io.jangada.node.FollowerStatus;
+import io.jangada.node.NodeMetrics;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.Replica;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param leader null if the member knows no leader
  * @param alarms the names of the active alarms
  * @param followers empty unless the member leads
+ * @param storage null in the report of a member that does not send it
  */
 public record MemberReport(
         String role,
@@ -27,7 +29,18 @@ public record MemberReport(
         boolean caughtUp,
         long storeBytes,
         List<String> alarms,
-        List<Follower> followers) {
+        List<Follower> followers,
+        @Nullable Storage storage) {
+
+    /**
+     * The health of the member's log and store; see {@link NodeMetrics}.
+     *
+     * @param damagedEntries the log entries that are not repaired yet
+     * @param repairedEntries since the member's start, like {@code scrubPasses}
+     * @param awaitsSnapshot whether the member waits for a peer's snapshot to repair its store
+     */
+    public record Storage(
+            int damagedEntries, long repairedEntries, long scrubPasses, boolean awaitsSnapshot) {}
 
     /** The leader's view of another member; see {@link FollowerStatus}. */
     public record Follower(String id, long matchIndex, long lag, boolean responsive) {}
@@ -44,7 +57,16 @@ public record MemberReport(
                 replica.hasCaughtUp(),
                 replica.storeBytes(),
                 replica.isFull() ? List.of("NOSPACE") : List.of(),
-                replica.followers().stream().map(MemberReport::follower).toList());
+                replica.followers().stream().map(MemberReport::follower).toList(),
+                storage(replica.nodeMetrics()));
+    }
+
+    private static Storage storage(NodeMetrics node) {
+        return new Storage(
+                node.damagedEntries(),
+                node.entriesRepaired(),
+                node.scrubPasses(),
+                node.awaitsRepairSnapshot());
     }
 
     private static Follower follower(FollowerStatus status) {

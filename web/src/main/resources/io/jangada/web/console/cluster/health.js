@@ -74,6 +74,7 @@ export function healthOf(state, member) {
   if (isHealthUnknown(state, member)) return { tone: 'warning', text: 'Unknown' };
   if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
   if (report.alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
+  if (report.storage?.awaitsSnapshot || report.storage?.damagedEntries) return { tone: 'danger', text: 'Damaged' };
   if (!report.leader) return { tone: 'warning', text: 'No leader' };
   if (progress && !progress.responsive) return { tone: 'danger', text: 'Cut off' };
   if (!report.caughtUp) return { tone: 'warning', text: 'Catching up' };

@@ -50,6 +50,19 @@ function summary(state) {
   </dl>`;
 }
 
+/**
+ * Sums up the storage health of the members that report it.
+ * @param {ClusterState} state
+ */
+function storageHealth({ members }) {
+  const reports = members.flatMap((member) => member.report?.storage ?? []);
+  /** @param {'damagedEntries' | 'repairedEntries' | 'scrubPasses'} field */
+  const total = (field) => formatInteger(String(reports.reduce((sum, storage) => sum + BigInt(storage[field]), 0n)));
+  const rebuilding = members.filter((member) => member.report?.storage?.awaitsSnapshot).map(memberName);
+  return html`Log entries: ${total('damagedEntries')} damaged, ${total('repairedEntries')} repaired · scrub passes: ${total('scrubPasses')}
+    ${rebuilding.length > 0 ? html`· rebuilding the store of ${userText(rebuilding.join(', '))}` : nothing}`;
+}
+
 /** @param {ClusterState} state */
 function maintenance(state) {
   const { store } = state;
@@ -57,6 +70,7 @@ function maintenance(state) {
   const history = store.compactRevision === '0' ? 'Never compacted' : `Compacted to revision ${formatInteger(store.compactRevision)}`;
   const rows = [
     ['Alarms', userText(alarms.join('; ') || 'None active'), alarms.length > 0 ? actionButton(state, 'Disarm', disarm) : nothing],
+    ['Storage', storageHealth(state), nothing],
     ['History', history, actionButton(state, 'Compact', () => compact(state))],
     ['Backup', `The store holds ${formatBytes(Number(store.bytes))}`, actionButton(state, 'Download backup', () => downloadBackup(state))],
   ];
