@@ -23,7 +23,7 @@ final class CommitLegality extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, Input input, Output output) {
+    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Commit(long commit)) || !commitsAsLeader(server, input)) {
             return null;
         }
@@ -56,7 +56,7 @@ final class CommitLegality extends Invariant {
      * Returns whether the server commits as a leader, even one that steps down at the end of the
      * step. It does not if it learns the commit index from another leader.
      */
-    private static boolean commitsAsLeader(ShadowMember server, Input input) {
+    private static boolean commitsAsLeader(ShadowMember server, @Nullable Input input) {
         return server.previousStatus != null
                 && server.previousStatus.role() == Standing.LEADER
                 && !(input instanceof Input.Receive(var from, Message.AppendEntries ignored))

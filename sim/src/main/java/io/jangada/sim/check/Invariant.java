@@ -44,9 +44,10 @@ abstract class Invariant {
 
     /**
      * Called for each output of the core of {@code server}, before the shadow reflects that output.
+     * {@code input} is null in a step of a repair.
      */
     @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         return null;
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.sim.check;
 
+import java.util.stream.LongStream;
+import io.jangada.raft.RepairInput;
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -133,6 +135,21 @@ public final class InvariantOracle {
         }
     }
 
+    /** Checks one step of a repair; see {@link io.jangada.node.Observer#repaired}. */
+    public void repaired(ServerId id, Raft raft, RepairInput input, List<Output> outputs) {
+        repaired(id, raft.status(), input, outputs);
+        checkConfigurationInUse(id, raft.members());
+    }
+
+    /** Checks one step of a repair, given the member's status after it. */
+    void repaired(ServerId id, Status now, RepairInput input, List<Output> outputs) {
+        ShadowMember server = shadow(id);
+        if (input instanceof RepairInput.Trusted(long index)) {
+            server.trustUpTo(index);
+        }
+        checkStep(server, now, null, List.of(), outputs);
+    }
+
     private static boolean mayReconfigure(Output output) {
         return output instanceof Output.Reconfigured
                 || output instanceof Output.Restore
@@ -142,12 +159,20 @@ public final class InvariantOracle {
     /** Checks that a server uses the latest configuration in its log (Raft thesis §4.1). */
     void checkConfigurationInUse(ServerId id, Members used) {
         Members latest = members(id);
-        if (!used.equals(latest) && !used.equals(Members.NONE)) {
+        if (!used.equals(latest) && !used.equals(Members.NONE) && !mayLackLater(id, used)) {
             report(
                     "I14",
                     "%s uses the configuration %s, but the latest in its log is %s"
                             .formatted(id, used, latest));
         }
+    }
+
+    /** Whether only suspect entries follow {@code used}. The member cannot read all of those. */
+    private boolean mayLackLater(ServerId id, Members used) {
+        ShadowMember server = shadow(id);
+        return server.suspectFrom > 0
+                && LongStream.rangeClosed(server.suspectFrom - 1, server.log.last())
+                        .anyMatch(index -> configurations.latestAt(server.log, index).equals(used));
     }
 
     /** Checks one step, given the member's status after it. */
@@ -161,6 +186,11 @@ public final class InvariantOracle {
         } else if (input instanceof Input.Read(long ticket, var lease)) {
             server.reads.put(ticket, committed());
         }
+        checkStep(server, now, input, payloads, outputs);
+    }
+
+    private void checkStep(
+            ShadowMember server, Status now, @Nullable Input input, List<Payload> payloads, List<Output> outputs) {
         server.deposed = now.role() != Standing.LEADER;
         for (Output output : outputs) {
             check(invariant -> invariant.onOutput(cluster, server, input, output));
@@ -171,7 +201,7 @@ public final class InvariantOracle {
     }
 
     private void recordOutput(
-            ShadowMember server, Input input, List<Payload> payloads, Output output) {
+            ShadowMember server, @Nullable Input input, List<Payload> payloads, Output output) {
         switch (output) {
             case Output.SaveHardState(var hardState) -> server.pendingHardStates.add(hardState);
             case Output.Append append -> append(server, input, payloads, append);
@@ -214,7 +244,7 @@ public final class InvariantOracle {
     }
 
     private void append(
-            ShadowMember server, Input input, List<Payload> payloads, Output.Append append) {
+            ShadowMember server, @Nullable Input input, List<Payload> payloads, Output.Append append) {
         Entries entries = append.entries();
         long first = entries.first();
         List<Payload> bytes = appendedPayloads(append, input, payloads);
@@ -246,7 +276,7 @@ public final class InvariantOracle {
      * rely on.
      */
     public static List<Payload> appendedPayloads(
-            Output.Append append, Input input, List<Payload> payloads) {
+            Output.Append append, @Nullable Input input, List<Payload> payloads) {
         if (append.noop()) {
             return List.of(Payload.NO_OP);
         }

@@ -1,5 +1,7 @@
 package io.jangada.sim.check;
 
+import io.jangada.node.storage.Payload;
+import java.util.List;
 import io.jangada.node.Frame;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
@@ -18,18 +20,35 @@ final class PayloadIntegrity extends Invariant {
     @Override
     @Nullable String onSend(ClusterView sight, ShadowMember server, Frame frame) {
         if (!(frame.message() instanceof Message.AppendEntries append)) {
-            return null;
+            return checkCopies(sight, server, RepairFrames.copies(frame));
         }
         Entries entries = append.entries();
         for (int i = 0; i < entries.count(); i++) {
             long index = entries.first() + i;
-            ClusterHistory.EntryDigest known = sight.history().entry(index, entries.term(index));
-            if (known == null
-                    || known.content() != ClusterHistory.contentDigest(frame.payloads().get(i))) {
-                return "%s sent entry %d of term %d with a payload that was never appended for it"
-                        .formatted(server, index, entries.term(index));
+            if (!wasAppended(sight, index, entries.term(index), frame.payloads().get(i))) {
+                return describe(server, index, entries.term(index));
             }
         }
         return null;
+    }
+
+    private static @Nullable String checkCopies(
+            ClusterView sight, ShadowMember server, List<RepairFrames.Copy> copies) {
+        for (RepairFrames.Copy copy : copies) {
+            if (!wasAppended(sight, copy.index(), copy.term(), copy.payload())) {
+                return describe(server, copy.index(), copy.term());
+            }
+        }
+        return null;
+    }
+
+    private static boolean wasAppended(ClusterView sight, long index, long term, Payload payload) {
+        ClusterHistory.EntryDigest known = sight.history().entry(index, term);
+        return known != null && known.content() == ClusterHistory.contentDigest(payload);
+    }
+
+    private static String describe(ShadowMember server, long index, long term) {
+        return "%s sent entry %d of term %d with a payload that was never appended for it"
+                .formatted(server, index, term);
     }
 }

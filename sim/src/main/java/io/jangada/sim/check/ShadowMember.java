@@ -143,6 +143,14 @@ public final class ShadowMember {
         pending.add(new PendingWrite(write, 1, all));
     }
 
+    /** The suspect entries up to {@code index} count as durable again. */
+    void trustUpTo(long index) {
+        for (long next = durable.last() + 1; next <= index; next++) {
+            durable.put(next, log.term(next), log.digest(next));
+        }
+        suspectFrom = index < log.last() ? index + 1 : 0;
+    }
+
     void logPersisted(long write) {
         while (!pending.isEmpty() && pending.peek().write <= write) {
             PendingWrite next = pending.remove();

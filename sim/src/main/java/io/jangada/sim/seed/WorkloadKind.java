@@ -35,7 +35,12 @@ public enum WorkloadKind {
     /** {@link #SESSIONS} on a storage engine, during a rolling upgrade if the seed is even. */
     DURABLE_SESSIONS,
     /** {@link #KEY_VALUE} with the protocol's shortcuts; see {@link World#withShortcuts}. */
-    SHORTCUTS;
+    SHORTCUTS,
+    /**
+     * {@link #KEY_VALUE} while all logs are damaged, with shortcuts if the seed is even; see {@link
+     * World#withLogDamage}.
+     */
+    REPAIR;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
@@ -44,6 +49,7 @@ public enum WorkloadKind {
             case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
             case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
             case SHORTCUTS -> scene.world().withShortcuts();
+            case REPAIR -> (scene.seed() % 2 == 0 ? scene.world().withShortcuts() : scene.world()).withLogDamage();
             case SESSIONS -> sessions(scene);
             case DURABLE -> DurableWorlds.model(scene);
             case DURABLE_DATABASE -> DurableWorlds.database(scene);
@@ -73,7 +79,7 @@ public enum WorkloadKind {
     /** The cases that enough seeds of this workload must reach; none unless it is durable. */
     public Set<DurableCase> durableCases() {
         return switch (this) {
-            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS, SHORTCUTS ->
+            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS, SHORTCUTS, REPAIR ->
                     EnumSet.noneOf(DurableCase.class);
             case DURABLE ->
                     EnumSet.range(
@@ -100,7 +106,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions or shortcuts"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, shortcuts or repair"
                                         .formatted(word)));
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.sim.world;
 
+import io.jangada.sim.check.RepairFrames;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
@@ -130,8 +131,15 @@ final class ClusterVersionCheck {
     }
 
     /** Until a raise is proposed, members send only what the old release reads. */
-    void onSend(SimHost<?> from, Frame frame) {
+    void onSend(SimHost<?> from, ServerId to, Frame frame) {
         if (isRaiseProposed() || frame.payloads().isEmpty()) {
+            return;
+        }
+        if (RepairFrames.isRepair(frame)) {
+            // The sender may not have had the hello of a peer that has gone back to the old release.
+            if (!hasAllowedLatest(from.number) || !hasAllowedLatest((int) to.value() - 1)) {
+                report("V2", "%s sent %s a repair message, which one of them never allowed", from.id, to);
+            }
             return;
         }
         boolean newFormat =
@@ -141,6 +149,10 @@ final class ClusterVersionCheck {
         if (newFormat) {
             report("V2", "%s sent a new format before any raise, in %s", from.id, frame.message());
         }
+    }
+
+    private boolean hasAllowedLatest(int host) {
+        return running[host] == Release.NEW || allowedUntil[host] != Long.MIN_VALUE;
     }
 
     private static int snapshotFormat(Payload chunk) {

@@ -1,5 +1,8 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.Member;
+import io.jangada.node.Frame;
+import io.jangada.sim.check.RepairFrames;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.storage.Opening;
@@ -38,6 +41,7 @@ final class DurabilityCheck {
     private long fullSnapshotIndex;
 
     private long compactedIndex;
+    private boolean chunkReceived;
     private boolean downloaded;
     private boolean rebuilding;
     private int backupsRequested;
@@ -83,6 +87,7 @@ final class DurabilityCheck {
         }
         index = position.index();
         lastCommand = 0;
+        chunkReceived = false;
         downloaded = false;
         backupsRequested = 0;
         followerNeedsSnapshot = false;
@@ -174,10 +179,25 @@ final class DurabilityCheck {
         }
     }
 
+    void onReceive(Frame frame) {
+        followerNeedsSnapshot |= RepairFrames.isSnapshotRequest(frame);
+        chunkReceived |= frame.message() instanceof Message.SnapshotChunk && !RepairFrames.isRepair(frame);
+    }
+
+    /**
+     * The core is also given the position of a lost snapshot, before any chunk has arrived. A leader
+     * downloads a snapshot only for a repair.
+     */
+    private boolean mayHaveDownloaded(Raft raft) {
+        Member<?> member = host.member();
+        return chunkReceived
+                && (raft.status().role() != Standing.LEADER
+                        || (member != null && member.metrics().awaitsRepairSnapshot()));
+    }
+
     /** Called after each step of the member's core. */
     void onStep(Raft raft, Input input, List<Output> outputs) {
-        if (input instanceof Input.SnapshotReceived(var snapshot)
-                && raft.status().role() != Standing.LEADER) {
+        if (input instanceof Input.SnapshotReceived(var snapshot) && mayHaveDownloaded(raft)) {
             downloaded = true;
             fullSnapshotIndex = Math.max(fullSnapshotIndex, snapshot.lastIncludedIndex());
         }

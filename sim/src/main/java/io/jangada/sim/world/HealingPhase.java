@@ -1,5 +1,6 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.Member;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
@@ -68,7 +69,7 @@ final class HealingPhase<R> {
                                             hasOneLeader(healthy)
                                                     && world.oracle()
                                                             .haveConverged(members(healthy)));
-            if (converged && checkReadsAfterFailover(healthy)) {
+            if (converged && awaitRepairs(healthy) && checkReadsAfterFailover(healthy)) {
                 world.coverage().count("healed");
             }
         }
@@ -88,6 +89,28 @@ final class HealingPhase<R> {
                                 .map(world::durableHost)
                                 .allMatch(host ->
                                         host == null || host.check().lastCommand() > committed));
+    }
+
+    /** Waits until each member has scrubbed its whole log once more, and knows of no damage. */
+    private boolean awaitRepairs(List<SimHost<R>> healthy) {
+        if (!world.damagesLogs()) {
+            return true;
+        }
+        for (SimHost<R> host : healthy) {
+            Member<R> member = host.member();
+            if (member == null || !mustParticipate(host)) {
+                continue;
+            }
+            NodeMetrics metrics = member.metrics();
+            long passes = metrics.scrubPasses() + 2; // A pass may be under way.
+            if (!await(
+                    host.id + " has repaired every damaged entry",
+                    () -> !member.equals(host.member()) || (metrics.scrubPasses() >= passes && metrics.damagedEntries() == 0))) {
+                return false;
+            }
+            world.coverage().count(LogDamageInjector.REPAIRED, metrics.entriesRepaired());
+        }
+        return true;
     }
 
     /**
@@ -160,6 +183,7 @@ final class HealingPhase<R> {
         int majority = world.hosts().size() / 2 + 1;
         while (!world.setup().changes()
                 && !world.replacesDisks()
+                && !world.damagesLogs()
                 && starting.stream().noneMatch(this::isRebuilding)
                 && starting.size() > majority
                 && choice.happens(0.5)) {

@@ -1,5 +1,6 @@
 package io.jangada.sim.world;
 
+import io.jangada.raft.RepairInput;
 import io.jangada.node.Member;
 import io.jangada.node.Observer;
 import io.jangada.node.storage.Payload;
@@ -9,7 +10,10 @@ import io.jangada.raft.Raft;
 
 import java.util.List;
 
-/** An observer of a member's core that also forwards each step to the run's {@link Witness}. */
+/**
+ * An observer of a member's core that also forwards each step to the run's {@link Witness}, and each
+ * step of a repair to the {@link World}.
+ */
 final class WitnessObserver<R> implements Observer {
     private final World<R> world;
     private final SimHost<R> host;
@@ -23,9 +27,7 @@ final class WitnessObserver<R> implements Observer {
 
     static <R> Member.Instruments instruments(World<R> world, SimHost<R> host) {
         Member.Instruments given = world.instruments(host);
-        return world.witness().equals(Witness.NONE)
-                ? given
-                : new Member.Instruments(
+        return new Member.Instruments(
                         given.probes(), new WitnessObserver<>(world, host, given.observer()));
     }
 
@@ -39,5 +41,10 @@ final class WitnessObserver<R> implements Observer {
         world.witness().stepped(host.id, raft, input, outputs);
         observer.stepped(raft, input, payloads, outputs);
         world.witness().checked(world.oracle());
+    }
+
+    @Override
+    public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
+        world.repaired(host, raft, input, outputs);
     }
 }

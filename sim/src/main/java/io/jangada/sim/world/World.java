@@ -1,5 +1,7 @@
 package io.jangada.sim.world;
 
+import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 import io.jangada.client.retry.Failure;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
@@ -111,6 +113,7 @@ public final class World<R> {
     private @Nullable VersionAdvertisements advertisements;
     private @Nullable DiskRollbacks rollbacks;
     private @Nullable ShortcutEnvironment<R> shortcuts;
+    private @Nullable LogDamageInjector<R> logDamage;
     private @Nullable SessionTableCheck sessions;
     private @Nullable DurableMachines<R> durableMachines;
 
@@ -240,6 +243,18 @@ public final class World<R> {
     }
 
     /**
+     * Lets the members allow the latest cluster version and scrub their logs. Unless the membership
+     * changes, log blocks of all members are also damaged, while each committed entry keeps an
+     * intact copy. Do not combine it with {@link #withRollingUpgrade}. Returns this object.
+     */
+    public World<R> withLogDamage() {
+        advertisements = new VersionAdvertisements(hosts.size());
+        logDamage =
+                new LogDamageInjector<>(this, KeyedRandom.of(seed, "log damage", 0), advertisements);
+        return this;
+    }
+
+    /**
      * Checks the members' session tables (I15), and returns the check to which clients report.
      * Internal to Jangada: not part of the simulator's API for embedders.
      */
@@ -265,6 +280,9 @@ public final class World<R> {
         hosts.forEach(SimHost::start);
         if (durableMachines != null) {
             durableMachines.begin();
+        }
+        if (logDamage != null) {
+            logDamage.begin();
         }
         if (rollbacks == null) {
             handshakes.round();
@@ -428,6 +446,11 @@ public final class World<R> {
         return rollbacks != null;
     }
 
+    /** Whether any host may hold the only intact copy of an entry. */
+    boolean damagesLogs() {
+        return logDamage != null;
+    }
+
     Member.Instruments instruments(SimHost<R> host) {
         return new Member.Instruments(
                 probe -> coverage.count("probe " + probe),
@@ -485,6 +508,14 @@ public final class World<R> {
                 });
     }
 
+    void repaired(SimHost<R> host, Raft raft, RepairInput input, List<Output> outputs) {
+        trace(host.id, "repairs:", input, outputs);
+        oracle.repaired(host.id, raft, input, outputs);
+        if (outputs.stream().anyMatch(Output.Append.class::isInstance)) {
+            coverage.count("damaged entry discarded");
+        }
+    }
+
     Witness witness() {
         return witness;
     }
@@ -526,6 +557,9 @@ public final class World<R> {
     }
 
     void started(SimHost<R> host, Member<R> member, MonitoredStateMachine<R> machine) {
+        if (logDamage != null) {
+            logDamage.onStart(member);
+        }
         if (sessions != null) {
             sessions.onStart(host, member, machine);
         }
@@ -582,7 +616,7 @@ public final class World<R> {
         oracle.sent(from.id, frame);
         from.crashPoints.onSend(to, frame);
         if (upgrade != null) {
-            upgrade.check().onSend(from, frame);
+            upgrade.check().onSend(from, to, frame);
             if (!upgrade.connect(from, to)) {
                 return;
             }
@@ -607,6 +641,9 @@ public final class World<R> {
         }
         if (advertisements != null) {
             advertisements.beforeFrame(hosts.get(from), host);
+        }
+        if (durableMachines != null) {
+            durableMachines.of(host).check().onReceive(frame);
         }
         host.receive(hosts.get(from).id, host.crashPoints.onReceive(frame));
     }
