@@ -244,7 +244,7 @@ final class ScoreboardTest {
 
     @Test
     void rejectsRowsThatAreNotSimulatedAndZeroThreads() {
-        assertThat(Main.run("scoreboard", "3")).isEqualTo(1);
+        assertThat(Main.run("scoreboard", "32")).isEqualTo(1);
         assertThat(Main.run("scoreboard", "27")).isEqualTo(1);
         assertThat(Main.run("scoreboard", "1", "--threads", "0")).isEqualTo(1);
     }

@@ -13,7 +13,7 @@ public final class StorageCheckEntryPoint {
 
     /**
      * Runs {@code spec}, which is {@code cuts}, {@code damages} or {@code matrix} followed by a
-     * number n; every n-th part of that row runs. Returns null if there is no violation, otherwise
+     * number n; every n-th part of that row runs. With {@code divergent}, {@code snapshots} or {@code helical}, the first n cases of each scenario of row 3, 5 or 7 run. Returns null if there is no violation, otherwise
      * the invariant, the number of parts run and a description.
      *
      * @throws IllegalArgumentException if {@code spec} has any other form
@@ -28,8 +28,17 @@ public final class StorageCheckEntryPoint {
             case "cuts" -> firstViolation("I9", new WalPowerCutRow().parts(), step);
             case "damages" -> firstViolation("I20", new FileCorruptionRow().parts(), step);
             case "matrix" -> firstViolation("I11", new CorruptionMatrixRow().parts(), step);
+            case "divergent" -> firstBrokenRule(RepairRow.of(3).sample(step));
+            case "snapshots" -> firstBrokenRule(RepairRow.of(5).sample(step));
+            case "helical" -> firstBrokenRule(RepairRow.of(7).sample(step));
             default -> throw new IllegalArgumentException("no such row: " + words[0]);
         };
+    }
+
+    /** Each violation of such a row starts with the rule that it breaks. */
+    private static @Nullable String firstBrokenRule(RepairRow row) {
+        RowTally tally = row.run();
+        return tally.violationCount() == 0 ? null : tally.violations().getFirst();
     }
 
     static @Nullable String firstViolation(
