@@ -28,7 +28,15 @@ final class SnapshotDamageScenarios {
 
     private static void corruptSnapshot(ScriptedHost host, Choice choice) {
         String file = host.disk.files().stream().filter(name -> name.startsWith("snapshot-")).findFirst().orElseThrow();
-        host.disk.flip(file, choice.below(host.disk.contents(file).length), choice.below(8));
+        byte[] bytes = host.disk.contents(file);
+        int offset = choice.below(bytes.length);
+        while (bytes[offset] == 0) { // Padding is never read.
+            offset = choice.below(bytes.length);
+        }
+        host.disk.flip(file, offset, choice.below(8));
+        if (!host.inspect().isLost()) {
+            throw new CaseFailure("R16", host.id + " would not miss its corrupt snapshot of " + bytes.length + " bytes");
+        }
     }
 
     private static Ending stopped(Choice choice, int members) {

@@ -143,11 +143,17 @@ final class DiskFaultModel implements SimDisk.Faults {
     private Trouble.@Nullable DiskFault takeDueFault(SimDisk.Kind kind, String file) {
         for (int i = 0; i < pendingFaults.size(); i++) {
             if (pendingFaults.get(i).kind() == kind
-                    && file.startsWith(pendingFaults.get(i).file())) {
+                    && file.startsWith(pendingFaults.get(i).file())
+                    && !wouldLoseTail(pendingFaults.get(i))) {
                 return pendingFaults.remove(i);
             }
         }
         return null;
+    }
+
+    /** No log can detect that its own tail was lost, so such a fault waits for the power cut. */
+    private boolean wouldLoseTail(Trouble.DiskFault fault) {
+        return fault.isSilent() && fault.kind() == SimDisk.Kind.WRITE && world.isPowerCutNear(fault.member());
     }
 
     @Override

@@ -446,6 +446,15 @@ public final class World<R> {
         return rollbacks != null;
     }
 
+    /** Whether the scene cuts the power of {@code member} within five election timeouts. */
+    boolean isPowerCutNear(int member) {
+        long timeout = setup.core().electionTimeoutMin();
+        // A power cut waits a moment for writes that are not durable.
+        long from = eventQueue.now() - timeout;
+        long to = eventQueue.now() + 5 * timeout;
+        return faults.stream().anyMatch(fault -> fault instanceof Trouble.PowerCut cut && cut.members().contains(member) && cut.at() >= from && cut.at() <= to);
+    }
+
     /** Whether any host may hold the only intact copy of an entry. */
     boolean damagesLogs() {
         return logDamage != null;
