@@ -29,7 +29,11 @@ final class SegmentGeometry {
                         || WalSegmentScan.firstNonZero(window.bytes(), at, at + WalLayout.BLOCK)
                                 < at + WalLayout.BLOCK;
         WalSegment unused = new WalSegment(number, window.limit, WalLayout.BLOCK);
-        return hadHeader && WalSegmentScan.isBlank(disk, unused, window) ? unused : null;
+        return hadHeader
+                        && window.limit % WalLayout.BLOCK == 0
+                        && WalSegmentScan.isBlank(disk, unused, window)
+                ? unused
+                : null;
     }
 
     private static int findRecordsStart(FileWindow window, long number, StorageId storageId) {

@@ -296,6 +296,24 @@ final class DamagedLogTest {
     }
 
     @Test
+    void refusesUnusedSegmentWithCorruptHeaderAndOddSize() {
+        write(1);
+        String unused =
+                disk.list().stream()
+                        .filter(file -> WalLayout.segmentNumber(file) != null)
+                        .toList()
+                        .getLast();
+        disk.truncateOnDisk(unused, 3 * WalLayout.BLOCK + 100);
+        disk.bytes(unused)[9] ^= 1;
+        disk.close();
+
+        assertThat(Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY))
+                .isInstanceOfSatisfying(
+                        Opening.Refused.class,
+                        refused -> assertThat(refused.reason()).startsWith(unused));
+    }
+
+    @Test
     void refusesLastSegmentOfOnlyZeros() {
         write(1);
         Arrays.fill(disk.bytes(locate(1).file), (byte) 0);
