@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 final class SelfHealingIT {
     private static final int[] ALL = {0, 1, 2};
     private static final String REPAIRED = "jangada_log_repaired_entries_total";
+    private static final String FREQUENT_CHECKPOINTS = "--snapshot-bytes=" + (4 << 20);
     private static final String SET_ASIDE = "; moved it to ";
 
     @RegisterExtension
@@ -33,10 +34,10 @@ final class SelfHealingIT {
                     "--heartbeat-interval=50",
                     "--election-timeout=500",
                     "--scrub-interval=200ms",
-                    "--snapshot-bytes=" + (4 << 20),
                     "--snapshot-catchup-entries=0");
 
     private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
+    private final List<String> server = new ArrayList<>(JangadaCommand.server());
 
     /** The keys of the entries that were damaged. Each has itself as its value. */
     private final List<String> markers = new ArrayList<>();
@@ -70,7 +71,7 @@ final class SelfHealingIT {
         cluster.kill(ALL);
         places.forEach(LogFiles.Place::flip);
 
-        IntStream.of(ALL).forEach(cluster::start);
+        IntStream.of(ALL).forEach(this::launch);
         List<String> entries = new ArrayList<>();
         for (int member : ALL) {
             assertThat(cluster.member(member).awaitExit()).isEqualTo(JangadaCommand.HALTED);
@@ -88,7 +89,7 @@ final class SelfHealingIT {
 
     @Test
     void corruptStoresOfOneAndTwoMembersAreRebuilt() throws IOException {
-        start();
+        start(FREQUENT_CHECKPOINTS);
         RandomValues.write(client, 10);
         deleteOldestSegments();
         try (WriteLoad load = startLoad()) {
@@ -109,7 +110,7 @@ final class SelfHealingIT {
     @Test
     @Tag("slow")
     void membersStopIfEveryStoreIsCorrupt() throws IOException {
-        start();
+        start(FREQUENT_CHECKPOINTS);
         deleteOldestSegments();
         fillUntilNoDownloadIsLeft();
         cluster.kill(ALL);
@@ -117,7 +118,7 @@ final class SelfHealingIT {
             StoreFiles.corruptAllTables(cluster.data(member));
         }
 
-        IntStream.of(ALL).forEach(cluster::start);
+        IntStream.of(ALL).forEach(this::launch);
 
         for (int member : ALL) {
             assertThat(cluster.member(member).awaitExit()).isEqualTo(JangadaCommand.HALTED);
@@ -126,8 +127,9 @@ final class SelfHealingIT {
         }
     }
 
-    private void start() throws IOException {
-        cluster.startAll();
+    private void start(String... flags) throws IOException {
+        server.addAll(List.of(flags));
+        cluster.startAll(server);
         for (int member : ALL) {
             Await.sparingly(
                     "the store is on disk",
@@ -214,7 +216,7 @@ final class SelfHealingIT {
             StoreFiles.corruptAllTables(cluster.data(member));
         }
         if (stopped) {
-            IntStream.of(victims).forEach(cluster::start);
+            IntStream.of(victims).forEach(this::launch);
         }
         for (int member : victims) {
             Await.until("m" + member + " rebuilds", () -> countRebuilds(member) > rebuilds[member]);
@@ -267,8 +269,12 @@ final class SelfHealingIT {
                 .count();
     }
 
+    private void launch(int member) {
+        cluster.start(member, cluster.command(member, cluster.data(member), server));
+    }
+
     private void restart(int... members) {
-        IntStream.of(members).forEach(cluster::start);
+        IntStream.of(members).forEach(this::launch);
         IntStream.of(members).forEach(cluster::awaitServing);
     }
 
