@@ -8,15 +8,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CorruptionMatrixRowTest {
-    /**
-     * Checks safety only: members do not repair corrupt log entries from peers, so most recoverable
-     * cases stay unavailable.
-     */
     @Test
-    void sampledCorruptClustersServeAllOrNothing() {
+    void sampledClustersRecoverOrNameALostEntry() {
         ScoreboardRow row = new CorruptionMatrixRow(97);
         RowTally tally = row.run();
         assertThat(tally.violations()).isEmpty();
+        assertThat(row.passed(tally)).isTrue();
         for (CorruptionKind kind : CorruptionKind.values()) {
             assertThat(tally.of("combinations, " + kind)).isEqualTo(43);
             assertThat(tally.of("correct, " + kind)).isPositive();
@@ -25,7 +22,7 @@ final class CorruptionMatrixRowTest {
 
     @Test
     @Tag("slow")
-    void corruptClustersServeAllOrNothing() {
+    void clustersRecoverOrNameALostEntry() {
         RowTally tally = new CorruptionMatrixRow(5).run();
         assertThat(tally.violations()).isEmpty();
         assertThat(tally.of("combinations, FLIPPED")).isEqualTo(820);
