@@ -1,6 +1,5 @@
 package io.jangada.sim;
 
-import io.jangada.sim.storage.RepairRow;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 
@@ -24,6 +23,7 @@ import io.jangada.sim.seed.DurableMachineRow;
 import io.jangada.sim.seed.MembershipChurnRow;
 import io.jangada.sim.storage.CorruptionMatrixRow;
 import io.jangada.sim.storage.FileCorruptionRow;
+import io.jangada.sim.storage.RepairRow;
 import io.jangada.sim.storage.ScoreboardRow;
 import io.jangada.sim.storage.WalPowerCutRow;
 
@@ -72,13 +72,13 @@ record RowResult(
                     Map.ofEntries(
                             Map.entry(1, WalPowerCutRow::new),
                             Map.entry(2, CorruptionMatrixRow::new),
-Map.entry(3, () -> RepairRow.of(3)),
-Map.entry(4, () -> RepairRow.of(4)),
-Map.entry(5, () -> RepairRow.of(5)),
-Map.entry(6, () -> RepairRow.of(6)),
-Map.entry(7, () -> RepairRow.of(7)),
-Map.entry(8, () -> RepairRow.of(8)),
-Map.entry(9, () -> new DiskErrorRow(FAILING_SECONDS)),
+                            Map.entry(3, () -> RepairRow.of(3)),
+                            Map.entry(4, () -> RepairRow.of(4)),
+                            Map.entry(5, () -> RepairRow.of(5)),
+                            Map.entry(6, () -> RepairRow.of(6)),
+                            Map.entry(7, () -> RepairRow.of(7)),
+                            Map.entry(8, () -> RepairRow.of(8)),
+                            Map.entry(9, () -> new DiskErrorRow(FAILING_SECONDS)),
                             Map.entry(10, () -> new FullDiskRow(FULL_SEEDS)),
                             Map.entry(11, () -> new SlowDiskRow(SEEDS)),
                             Map.entry(12, () -> new ClusterPowerCutRow(POWER_RUNS)),

@@ -116,10 +116,10 @@ final class SimCommand implements Callable<Integer> {
                         + " disks are wiped, rolled back and cloned), sessions (clients retry their"
                         + " writes in sessions), durable (sessions on a state machine that keeps"
                         + " its state on disk), durable-database or durable-sessions (database or"
-                        + " sessions with the store on a storage engine), shortcuts (key-value"
-                        + " with fast failover and fewer messages), or repair (key-value while the"
-                        + " logs of all members are damaged). By default each seed of the mix"
-                        + " runs the first two, and the other families run key-value.")
+                        + " sessions with the store on a storage engine), shortcuts (key-value with"
+                        + " fast failover and fewer messages), or repair (key-value while the logs"
+                        + " of all members are damaged). By default each seed of the mix runs the"
+                        + " first two, and the other families run key-value.")
     @Nullable String workload;
 
     @Option(

@@ -23,7 +23,8 @@ final class CommitLegality extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Commit(long commit)) || !commitsAsLeader(server, input)) {
             return null;
         }

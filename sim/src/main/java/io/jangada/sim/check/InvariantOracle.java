@@ -1,7 +1,5 @@
 package io.jangada.sim.check;
 
-import java.util.stream.LongStream;
-import io.jangada.raft.RepairInput;
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -12,6 +10,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -21,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -190,7 +190,11 @@ public final class InvariantOracle {
     }
 
     private void checkStep(
-            ShadowMember server, Status now, @Nullable Input input, List<Payload> payloads, List<Output> outputs) {
+            ShadowMember server,
+            Status now,
+            @Nullable Input input,
+            List<Payload> payloads,
+            List<Output> outputs) {
         server.deposed = now.role() != Standing.LEADER;
         for (Output output : outputs) {
             check(invariant -> invariant.onOutput(cluster, server, input, output));
@@ -244,7 +248,10 @@ public final class InvariantOracle {
     }
 
     private void append(
-            ShadowMember server, @Nullable Input input, List<Payload> payloads, Output.Append append) {
+            ShadowMember server,
+            @Nullable Input input,
+            List<Payload> payloads,
+            Output.Append append) {
         Entries entries = append.entries();
         long first = entries.first();
         List<Payload> bytes = appendedPayloads(append, input, payloads);

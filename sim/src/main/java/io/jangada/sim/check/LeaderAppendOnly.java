@@ -12,7 +12,8 @@ final class LeaderAppendOnly extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Append append) || !server.leads()) {
             return null;
         }

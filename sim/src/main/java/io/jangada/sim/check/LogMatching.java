@@ -19,7 +19,8 @@ final class LogMatching extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         return switch (output) {
             case Output.Append append ->
                     append.entries().first() - 1 > server.log.last()

@@ -22,7 +22,8 @@ final class MembershipChangeSafety extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Append append)
                 || append.entries().configurations().isEmpty()
                 || input instanceof Input.Receive(var from, Message.AppendEntries ignored)) {

@@ -17,7 +17,8 @@ final class NoCommittedTruncation extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (output instanceof Output.Restore(long write, Snapshot snapshot) && write > 0) {
             return checkLogReplacement(sight, server, snapshot.lastIncludedIndex());
         }

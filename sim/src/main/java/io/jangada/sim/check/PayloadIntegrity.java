@@ -1,12 +1,13 @@
 package io.jangada.sim.check;
 
-import io.jangada.node.storage.Payload;
-import java.util.List;
 import io.jangada.node.Frame;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * I20: a member sends an entry with the payload that was first appended, so corruption never

@@ -8,6 +8,7 @@ import io.jangada.raft.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Reads the messages of a repair with the simulator's own code, not the product's.
@@ -39,6 +40,13 @@ public final class RepairFrames {
         return isRepair(frame) && frame.payloads().getFirst().bytes().at(0) == type;
     }
 
+    private static Payload.Kind kindOf(int code) {
+        return Stream.of(Payload.Kind.values())
+                .filter(kind -> kind.code() == code)
+                .findFirst()
+                .orElseThrow();
+    }
+
     static List<Copy> copies(Frame frame) {
         if (!hasType(frame, ENTRY_RESPONSE)) {
             return List.of();
@@ -49,10 +57,11 @@ public final class RepairFrames {
         from.get(); // The availability. Only an intact copy has payloads.
         List<Copy> copies = new ArrayList<>();
         while (from.hasRemaining()) {
-            Payload.Kind kind = Payload.Kind.values()[from.get() - 1];
+            Payload.Kind kind = kindOf(from.get());
             byte[] bytes = new byte[from.getInt()];
             from.get(bytes);
-            copies.add(new Copy(first + copies.size(), term, new Payload(kind, Bytes.owned(bytes))));
+            copies.add(
+                    new Copy(first + copies.size(), term, new Payload(kind, Bytes.owned(bytes))));
         }
         return copies;
     }

@@ -29,7 +29,8 @@ final class SingleVotePerTerm extends Invariant {
     }
 
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Send(var to, var message))) {
             return null;
         }

@@ -19,7 +19,8 @@ final class SnapshotConsistency extends Invariant {
 
     /** Checks that an offered snapshot names the term and the configuration of its last entry. */
     @Override
-    @Nullable String onOutput(ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(
+            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output
                 instanceof
                 Output.Send(var to, Message.InstallSnapshot(var term, Snapshot offered)))) {

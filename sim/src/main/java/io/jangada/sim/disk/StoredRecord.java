@@ -18,7 +18,14 @@ import java.util.zip.CRC32C;
  * @param durableOrdinal the last ordinal that was fsynced before this record was written
  */
 public record StoredRecord(
-        String file, int offset, int bytes, int type, long index, long term, long ordinal, long durableOrdinal) {
+        String file,
+        int offset,
+        int bytes,
+        int type,
+        long index,
+        long term,
+        long ordinal,
+        long durableOrdinal) {
     /** The unit in which the log is written, and in which it treats read errors. */
     public static final int BLOCK_BYTES = 4096;
 

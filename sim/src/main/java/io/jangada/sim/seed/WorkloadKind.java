@@ -49,7 +49,9 @@ public enum WorkloadKind {
             case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
             case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
             case SHORTCUTS -> scene.world().withShortcuts();
-            case REPAIR -> (scene.seed() % 2 == 0 ? scene.world().withShortcuts() : scene.world()).withLogDamage();
+            case REPAIR ->
+                    (scene.seed() % 2 == 0 ? scene.world().withShortcuts() : scene.world())
+                            .withLogDamage();
             case SESSIONS -> sessions(scene);
             case DURABLE -> DurableWorlds.model(scene);
             case DURABLE_DATABASE -> DurableWorlds.database(scene);

@@ -3,10 +3,10 @@ package io.jangada.sim.storage;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.disk.StoredRecord;
-import java.util.List;
-
 import io.jangada.sim.storage.RepairRow.Ending;
 import io.jangada.sim.storage.RepairRow.Scenario;
+
+import java.util.List;
 
 /** Scoreboard rows 4 and 8: damage to any block of a segment file, whatever it holds. */
 final class BlockDamageScenarios {
@@ -24,7 +24,10 @@ final class BlockDamageScenarios {
     static List<Scenario> silentWrites() {
         return List.of(
                 new Scenario("lost write", 500, choice -> silentWrite(choice, SimDisk.Fault.LOST)),
-                new Scenario("misdirected write", 500, choice -> silentWrite(choice, SimDisk.Fault.MISDIRECTED)));
+                new Scenario(
+                        "misdirected write",
+                        500,
+                        choice -> silentWrite(choice, SimDisk.Fault.MISDIRECTED)));
     }
 
     /** Damages one block of a member that is running, was stopped or was killed. */
@@ -37,9 +40,15 @@ final class BlockDamageScenarios {
             case 1 -> victim.crash();
             default -> {}
         }
-        List<String> files = victim.disk.files().stream().filter(file -> file.startsWith(StoredRecord.SEGMENT_PREFIX)).toList();
+        List<String> files =
+                victim.disk.files().stream()
+                        .filter(file -> file.startsWith(StoredRecord.SEGMENT_PREFIX))
+                        .toList();
         String file = files.get(choice.below(files.size()));
-        int block = StoredRecord.BLOCK_BYTES * choice.below(victim.disk.contents(file).length / StoredRecord.BLOCK_BYTES);
+        int block =
+                StoredRecord.BLOCK_BYTES
+                        * choice.below(
+                                victim.disk.contents(file).length / StoredRecord.BLOCK_BYTES);
         for (int at = 0; at < StoredRecord.BLOCK_BYTES; at += FLIP_INTERVAL_BYTES) {
             if (unreadable) {
                 victim.disk.unreadable(file, block + at);
@@ -56,7 +65,10 @@ final class BlockDamageScenarios {
         cluster.write(1 + choice.below(8));
         ScriptedHost victim = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
         int writes = 1 + choice.below(3);
-        victim.failLogWrites(List.of((writes & 1) == 0 ? SimDisk.Fault.NONE : fault, (writes & 2) == 0 ? SimDisk.Fault.NONE : fault));
+        victim.failLogWrites(
+                List.of(
+                        (writes & 1) == 0 ? SimDisk.Fault.NONE : fault,
+                        (writes & 2) == 0 ? SimDisk.Fault.NONE : fault));
         // No log can detect the loss of its own tail, so later batches follow.
         cluster.write(3);
         if (choice.happens(0.5)) {
@@ -71,7 +83,9 @@ final class BlockDamageScenarios {
     private static Ending finish(ThreeMemberCluster cluster, ScriptedHost victim) {
         if (victim.isUp()) {
             cluster.awaitScrub();
-            cluster.require("the damage is repaired", () -> victim.member().metrics().damagedEntries() == 0);
+            cluster.require(
+                    "the damage is repaired",
+                    () -> victim.member().metrics().damagedEntries() == 0);
             victim.stop();
         }
         victim.start();

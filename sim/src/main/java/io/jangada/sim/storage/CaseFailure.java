@@ -1,6 +1,5 @@
 package io.jangada.sim.storage;
 
-
 /** Ends a scripted case in which a rule was broken. The message starts with the rule's id. */
 final class CaseFailure extends RuntimeException {
     private static final long serialVersionUID = 1;

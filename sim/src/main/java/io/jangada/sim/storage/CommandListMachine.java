@@ -1,15 +1,18 @@
 package io.jangada.sim.storage;
 
-import io.jangada.node.StateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.check.InvariantOracle;
+
 import java.util.ArrayList;
 import java.util.List;
 
-/** A state machine that keeps every command, and reports its commands and snapshots to the oracle. */
+/**
+ * A state machine that keeps every command, and reports its commands and snapshots to the oracle.
+ */
 final class CommandListMachine implements StateMachine<Integer> {
     private final InvariantOracle oracle;
     private final ServerId id;

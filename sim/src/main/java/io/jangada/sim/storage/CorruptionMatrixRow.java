@@ -5,17 +5,19 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.disk.StoredRecord;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.Set;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Scoreboard row 2: three members have four committed entries each, and every subset of these
  * twelve copies is corrupted (Protocol-Aware Recovery, FAST '18). The cluster then starts and must
- * serve all four entries if each has an intact copy, and otherwise be unavailable and name a lost entry.
+ * serve all four entries if each has an intact copy, and otherwise be unavailable and name a lost
+ * entry.
  */
 public final class CorruptionMatrixRow implements ScoreboardRow {
     private static final int ENTRIES = 4;
@@ -73,7 +75,9 @@ public final class CorruptionMatrixRow implements ScoreboardRow {
 
     private static void checkCase(CorruptionKind kind, int combination, RowTally tally) {
         Choice choice = KeyedRandom.of(combination, "matrix", kind.name().length());
-        ThreeMemberCluster cluster = ThreeMemberCluster.start(choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.LATEST);
+        ThreeMemberCluster cluster =
+                ThreeMemberCluster.start(
+                        choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.LATEST);
         cluster.write(ENTRIES);
         cluster.stopAll();
         Set<ThreeMemberCluster.EntryId> lost = new TreeSet<>();
@@ -102,14 +106,19 @@ public final class CorruptionMatrixRow implements ScoreboardRow {
             tally.count((lost.isEmpty() ? "correct, " : "safely unavailable, ") + kind);
         } catch (CaseFailure failure) {
             tally.count("wrong");
-            tally.recordViolation("%s (%s, %03x)".formatted(failure.getMessage(), kind, combination));
+            tally.recordViolation(
+                    "%s (%s, %03x)".formatted(failure.getMessage(), kind, combination));
         }
     }
 
     private static void corruptEntry(CorruptionKind kind, SimDisk disk, long index) {
-        List<StoredRecord> copies = StoredRecord.readAll(disk).stream().filter(record -> record.isEntry() && record.index() == index).toList();
+        List<StoredRecord> copies =
+                StoredRecord.readAll(disk).stream()
+                        .filter(record -> record.isEntry() && record.index() == index)
+                        .toList();
         if (copies.size() != 1) {
-            throw new IllegalStateException("expected one copy of entry " + index + " on the disk, found " + copies);
+            throw new IllegalStateException(
+                    "expected one copy of entry " + index + " on the disk, found " + copies);
         }
         StoredRecord record = copies.getFirst();
         kind.apply(disk, record.file(), record.offset() + record.bytes() / 2);

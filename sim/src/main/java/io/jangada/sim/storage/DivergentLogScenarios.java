@@ -3,13 +3,13 @@ package io.jangada.sim.storage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Entries;
 import io.jangada.sim.chance.Choice;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.Set;
-
 import io.jangada.sim.storage.RepairRow.Ending;
 import io.jangada.sim.storage.RepairRow.Scenario;
 import io.jangada.sim.storage.ThreeMemberCluster.EntryId;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Scoreboard row 3: damage to logs that differ in length and in terms. */
 final class DivergentLogScenarios {
@@ -17,10 +17,20 @@ final class DivergentLogScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                new Scenario("a leader discards an uncommitted entry", 50, DivergentLogScenarios::discard),
-                new Scenario("a leader keeps an entry that may be committed", 50, DivergentLogScenarios::keep),
-                new Scenario("the peers have an entry of another term", 50, DivergentLogScenarios::otherTerm),
-                new Scenario("the peers have compacted the entry", 50, DivergentLogScenarios::compacted),
+                new Scenario(
+                        "a leader discards an uncommitted entry",
+                        50,
+                        DivergentLogScenarios::discard),
+                new Scenario(
+                        "a leader keeps an entry that may be committed",
+                        50,
+                        DivergentLogScenarios::keep),
+                new Scenario(
+                        "the peers have an entry of another term",
+                        50,
+                        DivergentLogScenarios::otherTerm),
+                new Scenario(
+                        "the peers have compacted the entry", 50, DivergentLogScenarios::compacted),
                 new Scenario("cluster version 1", 50, DivergentLogScenarios::initialVersion),
                 new Scenario("random states", 5_000, DivergentLogScenarios::randomState));
     }
@@ -94,10 +104,14 @@ final class DivergentLogScenarios {
 
     /** Without repair messages, only a leader with an intact log can help. */
     private static Ending initialVersion(Choice choice) {
-        ThreeMemberCluster cluster = ThreeMemberCluster.start(choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.INITIAL);
+        ThreeMemberCluster cluster =
+                ThreeMemberCluster.start(
+                        choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.INITIAL);
         cluster.write(8);
         cluster.stopAll();
-        cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE)).damageRecords(record -> record.isEntry() && choice.happens(0.3));
+        cluster.hosts()
+                .get(choice.below(ThreeMemberCluster.SIZE))
+                .damageRecords(record -> record.isEntry() && choice.happens(0.3));
         cluster.startAll();
         cluster.requireRecovered();
         return Ending.RECOVERED;

@@ -19,6 +19,9 @@ import java.util.Map;
  * Scoreboard row 14: flips each byte of each stored file, and truncates each file to every length.
  * The member must either serve the correct data or refuse to start and name the file.
  *
+ * <p>A member with peers may instead start with the corrupt entry marked as suspect, to be
+ * repaired.
+ *
  * <p>The last batch is a necessary exception, because nothing proves that it was acknowledged. If
  * it is corrupt, a single member saves its bytes in a separate file and warns. A member with peers
  * marks it as suspect, so that it does not count until the peers confirm it.
@@ -29,7 +32,7 @@ public final class FileCorruptionRow implements ScoreboardRow {
     private static final String OFFSET = "refused, names file and offset";
     private static final String LENGTH = "refused, names file and length";
     private static final String ASIDE = "last batch kept aside, and said";
-    private static final String SUSPECT = "last batch suspect, and said";
+    private static final String SUSPECT = "suspect, and said";
 
     private final List<StoredDirectory> directories;
 
@@ -239,8 +242,8 @@ public final class FileCorruptionRow implements ScoreboardRow {
     @Override
     public String summary(Map<String, Long> counts) {
         return ("%,d cases: %,d served correct data, %,d refused naming file and offset, %,d"
-                    + " refused naming file and length, %,d marked an unproven last batch as"
-                    + " suspect or set it aside; %,d served wrong data or missed the corruption")
+                    + " refused naming file and length, %,d marked the entry as suspect or set an"
+                    + " unproven last batch aside; %,d served wrong data or missed the corruption")
                 .formatted(
                         counts.getOrDefault("cases", 0L),
                         sumBySuffix(counts, ": right") + sumBySuffix(counts, ": right, and said"),

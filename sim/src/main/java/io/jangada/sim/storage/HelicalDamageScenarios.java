@@ -1,14 +1,14 @@
 package io.jangada.sim.storage;
 
-import io.jangada.node.Member;
 import io.jangada.node.ChangeOutcome;
+import io.jangada.node.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-
 import io.jangada.sim.storage.RepairRow.Ending;
 import io.jangada.sim.storage.RepairRow.Scenario;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Scoreboard row 7: all members are damaged, and each entry has exactly one intact copy. */
 final class HelicalDamageScenarios {
@@ -38,7 +38,11 @@ final class HelicalDamageScenarios {
         int stripe = 1 + choice.below(2);
         int shift = choice.below(ThreeMemberCluster.SIZE);
         for (ScriptedHost host : cluster.hosts()) {
-            host.damageRecords(record -> record.isEntry() && (record.index() / stripe + shift + host.id.value()) % ThreeMemberCluster.SIZE != 0);
+            host.damageRecords(record ->
+                    record.isEntry()
+                            && (record.index() / stripe + shift + host.id.value())
+                                            % ThreeMemberCluster.SIZE
+                                    != 0);
         }
     }
 
@@ -65,7 +69,9 @@ final class HelicalDamageScenarios {
             cluster.hosts().forEach(host -> host.cutPowerAfter(choice.below(40)));
             cluster.startAll();
             cluster.runFor(choice.below(30));
-            cluster.hosts().stream().filter(host -> choice.happens(0.5)).forEach(ScriptedHost::crash);
+            cluster.hosts().stream()
+                    .filter(host -> choice.happens(0.5))
+                    .forEach(ScriptedHost::crash);
         }
         cluster.startAll();
         cluster.runFor(300);
@@ -80,8 +86,12 @@ final class HelicalDamageScenarios {
         for (long learner = 4; learner <= 5; learner++) {
             cluster.write(1);
             Member<Integer> leader = cluster.leader().member();
-            CompletableFuture<ChangeOutcome> change = leader.changeMembers(leader.members(), leader.members().withLearner(new ServerId(learner)));
-            cluster.require("a learner is added", () -> change.isDone() && change.join() instanceof ChangeOutcome.Changed);
+            CompletableFuture<ChangeOutcome> change =
+                    leader.changeMembers(
+                            leader.members(), leader.members().withLearner(new ServerId(learner)));
+            cluster.require(
+                    "a learner is added",
+                    () -> change.isDone() && change.join() instanceof ChangeOutcome.Changed);
         }
         cluster.write(choice.below(2));
         cluster.stopAll();

@@ -2,6 +2,7 @@ package io.jangada.sim.storage;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,19 +54,45 @@ public final class RepairRow implements ScoreboardRow {
      */
     public static RepairRow of(int number) {
         return switch (number) {
-            case 3 -> new RepairRow(3, "corrupt entries with lagging or stopped members and several terms", DivergentLogScenarios.all());
-            case 4 -> new RepairRow(4, "random corrupt and unreadable blocks in the log", BlockDamageScenarios.randomBlocks());
+            case 3 ->
+                    new RepairRow(
+                            3,
+                            "corrupt entries with lagging or stopped members and several terms",
+                            DivergentLogScenarios.all());
+            case 4 ->
+                    new RepairRow(
+                            4,
+                            "random corrupt and unreadable blocks in the log",
+                            BlockDamageScenarios.randomBlocks());
             case 5 -> new RepairRow(5, "corrupt snapshot chunks", SnapshotDamageScenarios.all());
-            case 6 -> new RepairRow(6, "corrupt and outdated copies of the vote", VoteDamageScenarios.all());
-            case 7 -> new RepairRow(7, "every member has corruption in a different place", HelicalDamageScenarios.all());
-            case 8 -> new RepairRow(8, "misdirected and lost writes inside the log", BlockDamageScenarios.silentWrites());
+            case 6 ->
+                    new RepairRow(
+                            6,
+                            "corrupt and outdated copies of the vote",
+                            VoteDamageScenarios.all());
+            case 7 ->
+                    new RepairRow(
+                            7,
+                            "every member has corruption in a different place",
+                            HelicalDamageScenarios.all());
+            case 8 ->
+                    new RepairRow(
+                            8,
+                            "misdirected and lost writes inside the log",
+                            BlockDamageScenarios.silentWrites());
             default -> throw new IllegalArgumentException("no such repair row: " + number);
         };
     }
 
     /** Returns this row with only the first {@code cases} of each scenario. */
     RepairRow sample(int cases) {
-        return new RepairRow(number, title, scenarios.stream().map(each -> new Scenario(each.name, Math.min(cases, each.cases), each.script)).toList());
+        return new RepairRow(
+                number,
+                title,
+                scenarios.stream()
+                        .map(each ->
+                                new Scenario(each.name, Math.min(cases, each.cases), each.script))
+                        .toList());
     }
 
     @Override
@@ -82,7 +109,9 @@ public final class RepairRow implements ScoreboardRow {
     public List<Part> parts() {
         List<Part> parts = new ArrayList<>();
         for (Scenario scenario : scenarios) {
-            parts.addAll(ScoreboardRow.forEachSeed(scenario.cases, (seed, tally) -> runCase(scenario, seed, tally)));
+            parts.addAll(
+                    ScoreboardRow.forEachSeed(
+                            scenario.cases, (seed, tally) -> runCase(scenario, seed, tally)));
         }
         return parts;
     }
@@ -95,15 +124,18 @@ public final class RepairRow implements ScoreboardRow {
             tally.count(ending.label);
             tally.count(CORRECT, ending == Ending.NEEDS_OPERATOR ? 0 : 1);
         } catch (CaseFailure failure) {
-            tally.recordViolation("%s (%s, case %d)".formatted(failure.getMessage(), scenario.name, seed));
+            tally.recordViolation(
+                    "%s (%s, case %d)".formatted(failure.getMessage(), scenario.name, seed));
         } catch (RuntimeException thrown) {
-            tally.recordViolation("I23 threw %s (%s, case %d)".formatted(thrown, scenario.name, seed));
+            tally.recordViolation(
+                    "I23 threw %s (%s, case %d)".formatted(thrown, scenario.name, seed));
         }
     }
 
     @Override
     public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0 && tally.of(CORRECT) == scenarios.stream().mapToLong(Scenario::cases).sum();
+        return tally.violationCount() == 0
+                && tally.of(CORRECT) == scenarios.stream().mapToLong(Scenario::cases).sum();
     }
 
     @Override
@@ -114,6 +146,8 @@ public final class RepairRow implements ScoreboardRow {
                 endings.add("%,d %s".formatted(counts.get(ending.label), ending.label));
             }
         }
-        return "%,d of %,d correct: %s".formatted(counts.getOrDefault(CORRECT, 0L), counts.getOrDefault(CASES, 0L), endings);
+        return "%,d of %,d correct: %s"
+                .formatted(
+                        counts.getOrDefault(CORRECT, 0L), counts.getOrDefault(CASES, 0L), endings);
     }
 }

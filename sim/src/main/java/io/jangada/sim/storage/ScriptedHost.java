@@ -7,31 +7,33 @@ import io.jangada.node.Member;
 import io.jangada.node.Observer;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
-import io.jangada.node.Transport;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.Transport;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.Recovery;
 import io.jangada.node.storage.ScrubPolicy;
-import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Raft;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.RepairInput;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.disk.StoredRecord;
-import io.jangada.sim.check.InvariantOracle;
+
 import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.time.Duration;
 
 /** One machine of a {@link ThreeMemberCluster}: its disk, and its member while that is running. */
 final class ScriptedHost {
@@ -40,7 +42,14 @@ final class ScriptedHost {
 
     /** Snapshots are taken only on request, and the log before them is not kept. */
     private static final SnapshotPolicy SNAPSHOTS =
-            new SnapshotPolicy(1 << 30, 1 << 20, Duration.ofHours(1).toNanos(), 0, 0, 64 << 20, Duration.ofMillis(150).toNanos());
+            new SnapshotPolicy(
+                    1 << 30,
+                    1 << 20,
+                    Duration.ofHours(1).toNanos(),
+                    0,
+                    0,
+                    64 << 20,
+                    Duration.ofMillis(150).toNanos());
 
     private static final long READ_RETRY_NANOS = Duration.ofMillis(300).toNanos();
     private static final List<Lane> LANES = List.of(Lane.values());
@@ -86,12 +95,16 @@ final class ScriptedHost {
     }
 
     private SimDisk.Fault nextFault(SimDisk.Kind kind, String file) {
-        boolean changes = kind != SimDisk.Kind.READ && kind != SimDisk.Kind.SIZE && kind != SimDisk.Kind.LIST;
+        boolean changes =
+                kind != SimDisk.Kind.READ && kind != SimDisk.Kind.SIZE && kind != SimDisk.Kind.LIST;
         if (changes && changesUntilPowerCut >= 0 && changesUntilPowerCut-- == 0) {
             throw new PowerCut();
         }
-        boolean writesLog = kind == SimDisk.Kind.WRITE && file.startsWith(StoredRecord.SEGMENT_PREFIX);
-        return writesLog && !logWriteFaults.isEmpty() ? logWriteFaults.remove() : SimDisk.Fault.NONE;
+        boolean writesLog =
+                kind == SimDisk.Kind.WRITE && file.startsWith(StoredRecord.SEGMENT_PREFIX);
+        return writesLog && !logWriteFaults.isEmpty()
+                ? logWriteFaults.remove()
+                : SimDisk.Fault.NONE;
     }
 
     /** Injects these faults into the next writes to the log, one each. */
@@ -148,20 +161,25 @@ final class ScriptedHost {
     Opening.Recovered inspect() {
         return switch (open(disk.worst())) {
             case Opening.Recovered storage -> storage;
-            case Opening.Refused(String reason) -> throw new CaseFailure("I21", id + " would refuse to start: " + reason);
+            case Opening.Refused(String reason) ->
+                    throw new CaseFailure("I21", id + " would refuse to start: " + reason);
         };
     }
 
     private Opening open(SimDisk opened) {
-        return Recovery.open(opened, Identity.expected(7, id, id.value(), "three"), false, cluster.limits());
+        return Recovery.open(
+                opened, Identity.expected(7, id, id.value(), "three"), false, cluster.limits());
     }
 
     private void run(Opening.Recovered storage) {
-        oracle.recovered(id, storage.hardState(), storage.prevTerm(), storage.log(), storage.suspectFrom());
+        oracle.recovered(
+                id, storage.hardState(), storage.prevTerm(), storage.log(), storage.suspectFrom());
         machine = new CommandListMachine(oracle, id);
         Member<Integer> started =
                 new Member<>(
-                        Config.of(id, ThreeMemberCluster.MEMBERS, CORE).withFlightRecorder(0).withSnapshots(SNAPSHOTS),
+                        Config.of(id, ThreeMemberCluster.MEMBERS, CORE)
+                                .withFlightRecorder(0)
+                                .withSnapshots(SNAPSHOTS),
                         storage,
                         machine,
                         new QueueTransport(),
@@ -169,7 +187,8 @@ final class ScriptedHost {
                         new SeededRandomSource(),
                         (reason, failure) -> stopReason = reason,
                         Member.Wakes.NONE,
-                        new Member.Instruments(Member.Instruments.NONE.probes(), new OracleObserver()),
+                        new Member.Instruments(
+                                Member.Instruments.NONE.probes(), new OracleObserver()),
                         cluster.versions(),
                         false);
         started.setScrubPolicy(SCRUB);
@@ -243,7 +262,9 @@ final class ScriptedHost {
     }
 
     void damageRecords(Predicate<StoredRecord> chosen) {
-        StoredRecord.readAll(disk).stream().filter(chosen).forEach(record -> record.damage(disk, choice));
+        StoredRecord.readAll(disk).stream()
+                .filter(chosen)
+                .forEach(record -> record.damage(disk, choice));
     }
 
     private final class OracleObserver implements Observer {

@@ -2,10 +2,10 @@ package io.jangada.sim.storage;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.sim.chance.Choice;
-import java.util.List;
-
 import io.jangada.sim.storage.RepairRow.Ending;
 import io.jangada.sim.storage.RepairRow.Scenario;
+
+import java.util.List;
 
 /** Scoreboard row 5: corrupt snapshots of members that have compacted their logs. */
 final class SnapshotDamageScenarios {
@@ -15,19 +15,28 @@ final class SnapshotDamageScenarios {
         return List.of(
                 new Scenario("two stopped members", 250, choice -> stopped(choice, 2)),
                 new Scenario("one stopped member", 250, choice -> stopped(choice, 1)),
-                new Scenario("two members, and the intact one lags", 250, SnapshotDamageScenarios::intactMemberLags),
+                new Scenario(
+                        "two members, and the intact one lags",
+                        250,
+                        SnapshotDamageScenarios::intactMemberLags),
                 new Scenario("running members", 250, SnapshotDamageScenarios::running));
     }
 
     private static ThreeMemberCluster compactedCluster(Choice choice) {
-        ThreeMemberCluster cluster = ThreeMemberCluster.start(choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.LATEST);
+        ThreeMemberCluster cluster =
+                ThreeMemberCluster.start(
+                        choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.LATEST);
         cluster.write(6 + choice.below(6));
         cluster.hosts().forEach(cluster::snapshot);
         return cluster;
     }
 
     private static void corruptSnapshot(ScriptedHost host, Choice choice) {
-        String file = host.disk.files().stream().filter(name -> name.startsWith("snapshot-")).findFirst().orElseThrow();
+        String file =
+                host.disk.files().stream()
+                        .filter(name -> name.startsWith("snapshot-"))
+                        .findFirst()
+                        .orElseThrow();
         byte[] bytes = host.disk.contents(file);
         int offset = choice.below(bytes.length);
         while (bytes[offset] == 0) { // Padding is never read.
@@ -35,7 +44,9 @@ final class SnapshotDamageScenarios {
         }
         host.disk.flip(file, offset, choice.below(8));
         if (!host.inspect().isLost()) {
-            throw new CaseFailure("R16", host.id + " would not miss its corrupt snapshot of " + bytes.length + " bytes");
+            throw new CaseFailure(
+                    "R16",
+                    host.id + " would not miss its corrupt snapshot of " + bytes.length + " bytes");
         }
     }
 
@@ -76,7 +87,12 @@ final class SnapshotDamageScenarios {
         ScriptedHost intact = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
         List<ScriptedHost> victims = List.of(cluster.after(intact, 1), cluster.after(intact, 2));
         victims.forEach(victim -> corruptSnapshot(victim, choice));
-        cluster.require("the snapshots are replaced", () -> victims.stream().allMatch(victim -> victim.member().metrics().snapshotsWritten() > 1));
+        cluster.require(
+                "the snapshots are replaced",
+                () ->
+                        victims.stream()
+                                .allMatch(victim ->
+                                        victim.member().metrics().snapshotsWritten() > 1));
         cluster.stopAll();
         cluster.startAll();
         cluster.requireRecovered();

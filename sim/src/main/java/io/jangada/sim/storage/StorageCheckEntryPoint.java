@@ -13,8 +13,9 @@ public final class StorageCheckEntryPoint {
 
     /**
      * Runs {@code spec}, which is {@code cuts}, {@code damages} or {@code matrix} followed by a
-     * number n; every n-th part of that row runs. With {@code divergent}, {@code snapshots} or {@code helical}, the first n cases of each scenario of row 3, 5 or 7 run. Returns null if there is no violation, otherwise
-     * the invariant, the number of parts run and a description.
+     * number n; every n-th part of that row runs. With {@code divergent}, {@code snapshots} or
+     * {@code helical}, the first n cases of each scenario of row 3, 5 or 7 run. Returns null if
+     * there is no violation, otherwise the invariant, the number of parts run and a description.
      *
      * @throws IllegalArgumentException if {@code spec} has any other form
      */

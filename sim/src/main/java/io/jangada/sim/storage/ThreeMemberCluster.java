@@ -1,10 +1,10 @@
 package io.jangada.sim.storage;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
-import io.jangada.node.ClusterVersion;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.SaveSnapshotOutcome;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
@@ -13,6 +13,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.check.Violation;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,8 @@ final class ThreeMemberCluster {
     private static final long IDLE_STEP_NANOS = 15 * MILLISECOND;
 
     private static final int PROGRESS_TIMEOUT_MILLIS = 20_000;
-    private static final Pattern NAMED_ENTRY = Pattern.compile("log entry (\\d+) of term (\\d+) is damaged \\(segment-");
+    private static final Pattern NAMED_ENTRY =
+            Pattern.compile("log entry (\\d+) of term (\\d+) is damaged \\(segment-");
 
     private final InvariantOracle oracle = new InvariantOracle(List.copyOf(MEMBERS.voters()));
     private final Limits limits;
@@ -59,7 +61,9 @@ final class ThreeMemberCluster {
     record EntryId(long index, long term) implements Comparable<EntryId> {
         @Override
         public int compareTo(EntryId other) {
-            return index != other.index ? Long.compare(index, other.index) : Long.compare(term, other.term);
+            return index != other.index
+                    ? Long.compare(index, other.index)
+                    : Long.compare(term, other.term);
         }
     }
 
@@ -71,7 +75,8 @@ final class ThreeMemberCluster {
 
     /** Starts a new cluster at the latest cluster version, with random limits. */
     static ThreeMemberCluster start(Choice choice) {
-        return start(choice, choice.happens(0.5) ? SMALL_SEGMENTS : UNCACHED, ClusterVersion.LATEST);
+        return start(
+                choice, choice.happens(0.5) ? SMALL_SEGMENTS : UNCACHED, ClusterVersion.LATEST);
     }
 
     /** Starts a new cluster, and waits until all members are at {@code clusterVersion}. */
@@ -80,7 +85,10 @@ final class ThreeMemberCluster {
         cluster.startAll();
         cluster.require(
                 "the cluster version is reached",
-                () -> cluster.hosts.stream().allMatch(host -> host.member().clusterVersion() == clusterVersion));
+                () ->
+                        cluster.hosts.stream()
+                                .allMatch(
+                                        host -> host.member().clusterVersion() == clusterVersion));
         return cluster;
     }
 
@@ -140,12 +148,16 @@ final class ThreeMemberCluster {
 
     /** Waits for a leader that is not isolated and has applied its whole log. */
     ScriptedHost leader() {
-        require("a leader has applied its log", () -> hosts.stream().anyMatch(ThreeMemberCluster::isSettledLeader));
+        require(
+                "a leader has applied its log",
+                () -> hosts.stream().anyMatch(ThreeMemberCluster::isSettledLeader));
         return hosts.stream().filter(ThreeMemberCluster::isSettledLeader).findFirst().orElseThrow();
     }
 
     private static boolean isSettledLeader(ScriptedHost host) {
-        return host.isLeader() && !host.isolated && host.member().status().lastApplied() == host.member().status().lastLogIndex();
+        return host.isLeader()
+                && !host.isolated
+                && host.member().status().lastApplied() == host.member().status().lastLogIndex();
     }
 
     /**
@@ -160,12 +172,17 @@ final class ThreeMemberCluster {
         }
         require(
                 "every running member has applied all writes",
-                () -> hosts.stream().allMatch(host -> !host.isUp() || host.isolated || hasAllWrites(host)));
+                () ->
+                        hosts.stream()
+                                .allMatch(host ->
+                                        !host.isUp() || host.isolated || hasAllWrites(host)));
     }
 
     private boolean tryWrite(String command) {
-        CompletableFuture<Outcome<Integer>> outcome = leader().member().propose(Bytes.utf8(command));
-        return runUntil(outcome::isDone, PROGRESS_TIMEOUT_MILLIS) && outcome.join() instanceof Outcome.Applied;
+        CompletableFuture<Outcome<Integer>> outcome =
+                leader().member().propose(Bytes.utf8(command));
+        return runUntil(outcome::isDone, PROGRESS_TIMEOUT_MILLIS)
+                && outcome.join() instanceof Outcome.Applied;
     }
 
     private boolean hasAllWrites(ScriptedHost host) {
@@ -188,7 +205,9 @@ final class ThreeMemberCluster {
     /** Has {@code host} take a snapshot, and waits until it has compacted its log. */
     void snapshot(ScriptedHost host) {
         CompletableFuture<SaveSnapshotOutcome> saved = host.member().saveSnapshot();
-        require("a snapshot is saved", () -> saved.isDone() && host.member().status().snapshotIndex() > 0);
+        require(
+                "a snapshot is saved",
+                () -> saved.isDone() && host.member().status().snapshotIndex() > 0);
         runFor(50);
     }
 
@@ -197,13 +216,16 @@ final class ThreeMemberCluster {
         hosts.forEach(this::requireServes);
         hosts.forEach(host -> host.cutPowerAfter(-1));
         for (ScriptedHost host : hosts) {
-            require(host.id + " has repaired its log", () -> host.member().metrics().damagedEntries() == 0);
+            require(
+                    host.id + " has repaired its log",
+                    () -> host.member().metrics().damagedEntries() == 0);
         }
         write(1);
         for (ScriptedHost host : hosts) {
             Opening.Recovered found = host.inspect();
             if (found.isLost() || found.suspectFrom() <= found.log().last()) {
-                throw new CaseFailure("R6", host.id + " has not repaired its disk: " + found.warnings());
+                throw new CaseFailure(
+                        "R6", host.id + " has not repaired its disk: " + found.warnings());
             }
         }
     }
@@ -213,7 +235,9 @@ final class ThreeMemberCluster {
         for (ScriptedHost host : hosts) {
             if (host.isUp()) {
                 long passes = host.member().metrics().scrubPasses() + 2;
-                require(host.id + " has scrubbed its log", () -> host.member().metrics().scrubPasses() >= passes);
+                require(
+                        host.id + " has scrubbed its log",
+                        () -> host.member().metrics().scrubPasses() >= passes);
             }
         }
     }
@@ -244,19 +268,28 @@ final class ThreeMemberCluster {
                 });
         for (ScriptedHost host : hosts) {
             if (host.stopReason != null && !namesOneOf(host.stopReason, lost)) {
-                throw new CaseFailure("R6", "%s names none of %s: %s".formatted(host.id, lost, host.stopReason));
+                throw new CaseFailure(
+                        "R6", "%s names none of %s: %s".formatted(host.id, lost, host.stopReason));
             }
         }
     }
 
     private static boolean namesOneOf(String reason, Set<EntryId> lost) {
         Matcher named = NAMED_ENTRY.matcher(reason);
-        return named.find() && lost.contains(new EntryId(Long.parseLong(named.group(1)), Long.parseLong(named.group(2))));
+        return named.find()
+                && lost.contains(
+                        new EntryId(
+                                Long.parseLong(named.group(1)), Long.parseLong(named.group(2))));
     }
 
     void require(String what, BooleanSupplier condition) {
         if (!runUntil(condition, PROGRESS_TIMEOUT_MILLIS)) {
-            List<String> states = hosts.stream().map(host -> String.valueOf(host.isUp() ? host.member().status() : host.stopReason)).toList();
+            List<String> states =
+                    hosts.stream()
+                            .map(host ->
+                                    String.valueOf(
+                                            host.isUp() ? host.member().status() : host.stopReason))
+                            .toList();
             throw new CaseFailure("L1", "timed out waiting until " + what + ": " + states);
         }
     }

@@ -2,15 +2,15 @@ package io.jangada.sim.storage;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import io.jangada.sim.storage.RepairRow.Ending;
+import io.jangada.sim.storage.RepairRow.Scenario;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-
-import io.jangada.sim.storage.RepairRow.Ending;
-import io.jangada.sim.storage.RepairRow.Scenario;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 
 /** Scoreboard row 6: the two copies of the term and the vote are corrupt or outdated. */
 final class VoteDamageScenarios {
@@ -58,16 +58,18 @@ final class VoteDamageScenarios {
         victim.start();
         if (first == CopyState.INTACT || second == CopyState.INTACT) {
             cluster.requireRecovered();
-        return Ending.RECOVERED;
+            return Ending.RECOVERED;
         }
         if (victim.stopReason == null || !victim.stopReason.contains(FILE)) {
-            throw new CaseFailure("R7", victim.id + " was not refused for its vote: " + victim.stopReason);
+            throw new CaseFailure(
+                    "R7", victim.id + " was not refused for its vote: " + victim.stopReason);
         }
         cluster.write(1);
         return Ending.REFUSED;
     }
 
-    private static void damage(SimDisk disk, int offset, CopyState state, byte[] outdated, Choice choice) {
+    private static void damage(
+            SimDisk disk, int offset, CopyState state, byte[] outdated, Choice choice) {
         switch (state) {
             case INTACT -> {}
             case CORRUPT -> disk.flip(FILE, offset + choice.below(COPY_BYTES), choice.below(8));

@@ -61,6 +61,12 @@ final class WalHarness {
             model.saved = model.hardStates.lastIndexOf(hardState);
         }
 
+        /** Only damage that recovery has named may wait for a repair. */
+        @Override
+        public boolean damaged(long first, long last, String where) {
+            return journal.recoveredDamage().stream().anyMatch(entry -> entry.index() == first);
+        }
+
         @Override
         public void failed(String what, Throwable cause) {
             model.failure = what + ": " + cause.getMessage();

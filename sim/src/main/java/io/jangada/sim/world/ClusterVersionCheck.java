@@ -1,6 +1,5 @@
 package io.jangada.sim.world;
 
-import io.jangada.sim.check.RepairFrames;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
@@ -11,6 +10,7 @@ import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.check.RepairFrames;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -136,9 +136,14 @@ final class ClusterVersionCheck {
             return;
         }
         if (RepairFrames.isRepair(frame)) {
-            // The sender may not have had the hello of a peer that has gone back to the old release.
+            // The sender may not have had the hello of a peer that has gone back to the old
+            // release.
             if (!hasAllowedLatest(from.number) || !hasAllowedLatest((int) to.value() - 1)) {
-                report("V2", "%s sent %s a repair message, which one of them never allowed", from.id, to);
+                report(
+                        "V2",
+                        "%s sent %s a repair message, which one of them never allowed",
+                        from.id,
+                        to);
             }
             return;
         }

@@ -153,7 +153,9 @@ final class DiskFaultModel implements SimDisk.Faults {
 
     /** No log can detect that its own tail was lost, so such a fault waits for the power cut. */
     private boolean wouldLoseTail(Trouble.DiskFault fault) {
-        return fault.isSilent() && fault.kind() == SimDisk.Kind.WRITE && world.isPowerCutNear(fault.member());
+        return fault.isSilent()
+                && fault.kind() == SimDisk.Kind.WRITE
+                && world.isPowerCutNear(fault.member());
     }
 
     @Override

@@ -1,16 +1,16 @@
 package io.jangada.sim.world;
 
-import io.jangada.node.Member;
-import io.jangada.node.Frame;
-import io.jangada.sim.check.RepairFrames;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Frame;
 import io.jangada.node.ImageOutcome;
+import io.jangada.node.Member;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
+import io.jangada.sim.check.RepairFrames;
 
 import java.util.List;
 import java.util.Map;
@@ -181,12 +181,13 @@ final class DurabilityCheck {
 
     void onReceive(Frame frame) {
         followerNeedsSnapshot |= RepairFrames.isSnapshotRequest(frame);
-        chunkReceived |= frame.message() instanceof Message.SnapshotChunk && !RepairFrames.isRepair(frame);
+        chunkReceived |=
+                frame.message() instanceof Message.SnapshotChunk && !RepairFrames.isRepair(frame);
     }
 
     /**
-     * The core is also given the position of a lost snapshot, before any chunk has arrived. A leader
-     * downloads a snapshot only for a repair.
+     * The core is also given the position of a lost snapshot, before any chunk has arrived. A
+     * leader downloads a snapshot only for a repair.
      */
     private boolean mayHaveDownloaded(Raft raft) {
         Member<?> member = host.member();

@@ -1,7 +1,7 @@
 package io.jangada.sim.world;
 
-import io.jangada.node.NodeMetrics;
 import io.jangada.node.Member;
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.ServerId;
@@ -105,7 +105,10 @@ final class HealingPhase<R> {
             long passes = metrics.scrubPasses() + 2; // A pass may be under way.
             if (!await(
                     host.id + " has repaired every damaged entry",
-                    () -> !member.equals(host.member()) || (metrics.scrubPasses() >= passes && metrics.damagedEntries() == 0))) {
+                    () ->
+                            !member.equals(host.member())
+                                    || (metrics.scrubPasses() >= passes
+                                            && metrics.damagedEntries() == 0))) {
                 return false;
             }
             world.coverage().count(LogDamageInjector.REPAIRED, metrics.entriesRepaired());

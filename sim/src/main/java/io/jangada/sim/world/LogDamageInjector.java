@@ -77,7 +77,8 @@ final class LogDamageInjector<R> {
         boolean restart = choice.happens(0.2);
         for (SimHost<R> host : world.hosts()) {
             if (!host.corrupted && choice.happens(0.7) && damage(host) && restart && host.isUp()) {
-                host.crashAndRestart(false, choice.between(1, world.setup().core().electionTimeoutMin()));
+                host.crashAndRestart(
+                        false, choice.between(1, world.setup().core().electionTimeoutMin()));
             }
         }
         scheduleDamage();
@@ -89,18 +90,28 @@ final class LogDamageInjector<R> {
         long proven = all.stream().mapToLong(StoredRecord::durableOrdinal).max().orElse(0);
         List<StoredRecord> candidates =
                 all.stream()
-                        .filter(record -> record.ordinal() <= proven && host.disk.has(record.file()))
+                        .filter(record ->
+                                record.ordinal() <= proven && host.disk.has(record.file()))
                         .toList();
         if (candidates.isEmpty()) {
             return false;
         }
         int count = candidates.size();
         StoredRecord target =
-                candidates.get(count - 1 - choice.below(choice.happens(0.5) ? Math.min(count, RECENT_RECORDS) : count));
+                candidates.get(
+                        count
+                                - 1
+                                - choice.below(
+                                        choice.happens(0.5)
+                                                ? Math.min(count, RECENT_RECORDS)
+                                                : count));
         boolean wholeBlock = choice.happens(0.5);
         List<StoredRecord> hit =
-                wholeBlock ? all.stream().filter(target::hasInFirstBlock).toList() : List.of(target);
-        if (!hit.stream().allMatch(record -> record.ordinal() <= proven && isExpendable(host, record))) {
+                wholeBlock
+                        ? all.stream().filter(target::hasInFirstBlock).toList()
+                        : List.of(target);
+        if (!hit.stream()
+                .allMatch(record -> record.ordinal() <= proven && isExpendable(host, record))) {
             return false;
         }
         if (!wholeBlock) {
@@ -110,7 +121,9 @@ final class LogDamageInjector<R> {
         } else {
             host.disk.unreadable(target.file(), target.offset());
         }
-        hit.stream().filter(StoredRecord::isEntry).forEach(record -> damaged.get(host.number).add(record.index()));
+        hit.stream()
+                .filter(StoredRecord::isEntry)
+                .forEach(record -> damaged.get(host.number).add(record.index()));
         world.trace("!", host.id, "has damage in", hit);
         world.coverage().count(DAMAGED, hit.size());
         return true;
@@ -121,15 +134,21 @@ final class LogDamageInjector<R> {
             return true;
         }
         long index = record.index();
-        List<SimHost<R>> others = world.hosts().stream().filter(other -> other.number != host.number).toList();
+        List<SimHost<R>> others =
+                world.hosts().stream().filter(other -> other.number != host.number).toList();
         if (index > world.oracle().committed()) {
             // Another member has this entry, or the others are a quorum that proves it uncommitted.
-            return others.size() >= 2 && others.stream().allMatch(other -> !other.corrupted && isIntact(other, index));
+            return others.size() >= 2
+                    && others.stream()
+                            .allMatch(other -> !other.corrupted && isIntact(other, index));
         }
         // The scene's own faults may corrupt the disks of the first minority.
         int minority = others.size() / 2;
         return others.stream()
-                .anyMatch(other -> other.number >= minority && isIntact(other, index) && world.oracle().hasDurably(other.id, index));
+                .anyMatch(other ->
+                        other.number >= minority
+                                && isIntact(other, index)
+                                && world.oracle().hasDurably(other.id, index));
     }
 
     private boolean isIntact(SimHost<R> host, long index) {

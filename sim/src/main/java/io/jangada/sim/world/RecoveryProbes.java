@@ -16,7 +16,9 @@ final class RecoveryProbes {
                     new WarningProbe("its identifier is missing", "start-misses-an-identifier"),
                     new WarningProbe("one copy is corrupt", "start-mends-a-copy"),
                     new WarningProbe("set aside and not used", "start-leaves-a-damaged-snapshot"),
-                    new WarningProbe("a snapshot from another member is awaited", "start-has-lost-a-snapshot"),
+                    new WarningProbe(
+                            "a snapshot from another member is awaited",
+                            "start-has-lost-a-snapshot"),
                     new WarningProbe("bytes that are not a record", "start-finds-strange-bytes"),
                     new WarningProbe(
                             "an identifier is corrupt", "start-finds-a-damaged-identifier"));

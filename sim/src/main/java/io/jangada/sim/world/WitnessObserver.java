@@ -1,18 +1,18 @@
 package io.jangada.sim.world;
 
-import io.jangada.raft.RepairInput;
 import io.jangada.node.Member;
 import io.jangada.node.Observer;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 
 import java.util.List;
 
 /**
- * An observer of a member's core that also forwards each step to the run's {@link Witness}, and each
- * step of a repair to the {@link World}.
+ * An observer of a member's core that also forwards each step to the run's {@link Witness}, and
+ * each step of a repair to the {@link World}.
  */
 final class WitnessObserver<R> implements Observer {
     private final World<R> world;
@@ -28,7 +28,7 @@ final class WitnessObserver<R> implements Observer {
     static <R> Member.Instruments instruments(World<R> world, SimHost<R> host) {
         Member.Instruments given = world.instruments(host);
         return new Member.Instruments(
-                        given.probes(), new WitnessObserver<>(world, host, given.observer()));
+                given.probes(), new WitnessObserver<>(world, host, given.observer()));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.jangada.sim.world;
 
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.client.retry.Failure;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
@@ -20,6 +18,8 @@ import io.jangada.raft.HardState;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
@@ -250,7 +250,8 @@ public final class World<R> {
     public World<R> withLogDamage() {
         advertisements = new VersionAdvertisements(hosts.size());
         logDamage =
-                new LogDamageInjector<>(this, KeyedRandom.of(seed, "log damage", 0), advertisements);
+                new LogDamageInjector<>(
+                        this, KeyedRandom.of(seed, "log damage", 0), advertisements);
         return this;
     }
 
@@ -452,7 +453,12 @@ public final class World<R> {
         // A power cut waits a moment for writes that are not durable.
         long from = eventQueue.now() - timeout;
         long to = eventQueue.now() + 5 * timeout;
-        return faults.stream().anyMatch(fault -> fault instanceof Trouble.PowerCut cut && cut.members().contains(member) && cut.at() >= from && cut.at() <= to);
+        return faults.stream()
+                .anyMatch(fault ->
+                        fault instanceof Trouble.PowerCut cut
+                                && cut.members().contains(member)
+                                && cut.at() >= from
+                                && cut.at() <= to);
     }
 
     /** Whether any host may hold the only intact copy of an entry. */
