@@ -41,6 +41,20 @@ test('members of release 0.4.0 count as unknown', async ({ page }) => {
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
+test('a member with damaged entries shows it in its health', async ({ page }) => {
+  const [, follower] = await roles();
+  await page.route('**/api/state', async (route) => {
+    const state = await (await route.fetch()).json();
+    Object.assign(state.members.find((member) => member.id === state.self).report.storage, { damagedEntries: 2, repairedEntries: '5' });
+    await route.fulfill({ json: state });
+  });
+  await open(page, follower);
+
+  await expect(memberRow(page, follower.name)).toContainText('Damaged');
+  await expect(region(page, 'Maintenance')).toContainText(/2 damaged, 5 repaired · scrub passes: \d/);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
 test('the charts follow the load', async ({ page }) => {
   const [leader] = await roles();
   await open(page, leader);
