@@ -64,14 +64,17 @@ final class RepairRulesTest {
         Raft raft = server(LOG, 2);
         Members four = members(1, 2, 3, 4);
 
-        assertThat(raft.repair(new RepairInput.Restored(2, 20, four))).containsExactly(new Output.Reconfigured(four));
+        assertThat(raft.repair(new RepairInput.Restored(2, 20, four)))
+                .containsExactly(new Output.Reconfigured(four));
         assertThat(raft.members(1)).isEqualTo(THREE);
     }
 
     @Test
     void onlyASuspectEntryCanBeRestoredOrTrusted() {
-        assertThatThrownBy(() -> server(LOG, 3).repair(new RepairInput.Restored(2, 10, null))).hasMessageContaining("only a suspect entry");
-        assertThatThrownBy(() -> server(LOG, 3).repair(new RepairInput.Trusted(4))).hasMessageContaining("only a suspect entry");
+        assertThatThrownBy(() -> server(LOG, 3).repair(new RepairInput.Restored(2, 10, null)))
+                .hasMessageContaining("only a suspect entry");
+        assertThatThrownBy(() -> server(LOG, 3).repair(new RepairInput.Trusted(4)))
+                .hasMessageContaining("only a suspect entry");
     }
 
     @Test
@@ -81,16 +84,26 @@ final class RepairRulesTest {
         List<Output> outputs = raft.repair(new RepairInput.Missing(2, 3, ids(2, 3)));
 
         assertThat(outputs)
-                .containsExactly(new Output.Append(2, Entries.none(3), true, false), new Output.Changed(Standing.FOLLOWER, 2, null));
+                .containsExactly(
+                        new Output.Append(2, Entries.none(3), true, false),
+                        new Output.Changed(Standing.FOLLOWER, 2, null));
         assertThat(raft.status().lastLogIndex()).isEqualTo(2);
     }
 
     @Test
     void leaderKeepsAnEntryThatMayBeCommitted() {
-        assertThat(leader(LOG).repair(new RepairInput.Missing(2, 3, ids(2)))).as("a minority").isEmpty();
-        assertThat(leader(LOG).repair(new RepairInput.Missing(2, 3, ids(1, 2)))).as("counting itself").isEmpty();
-        assertThat(leader(LOG).repair(new RepairInput.Missing(1, 3, ids(2, 3)))).as("an older term").isEmpty();
-        assertThat(server(LOG, 4).repair(new RepairInput.Missing(1, 3, ids(2, 3)))).as("a follower").isEmpty();
+        assertThat(leader(LOG).repair(new RepairInput.Missing(2, 3, ids(2))))
+                .as("a minority")
+                .isEmpty();
+        assertThat(leader(LOG).repair(new RepairInput.Missing(2, 3, ids(1, 2))))
+                .as("counting itself")
+                .isEmpty();
+        assertThat(leader(LOG).repair(new RepairInput.Missing(1, 3, ids(2, 3))))
+                .as("an older term")
+                .isEmpty();
+        assertThat(server(LOG, 4).repair(new RepairInput.Missing(1, 3, ids(2, 3))))
+                .as("a follower")
+                .isEmpty();
     }
 
     @Test

@@ -192,6 +192,8 @@ final class SnapshotInventory {
         for (Manifest manifest : manifestsToRewrite) {
             filesOf(manifest).publish(disk, storageId, manifest);
         }
+        // Only the last one is kept, and that must be the newest.
+        corrupt.sort(Comparator.comparingLong(SnapshotFiles::index));
         for (SnapshotFiles snapshot : corrupt) {
             snapshot.setAside(disk);
         }

@@ -157,7 +157,10 @@ final class WalFetcher {
                 String what =
                         "%s at offset %d: entry %d is corrupt"
                                 .formatted(file, stop.offset, request.first);
-                salvage(request, runs.getFirst(), () -> latch.fail(what, new IOException("checksum mismatch")));
+                salvage(
+                        request,
+                        runs.getFirst(),
+                        () -> latch.fail(what, new IOException("checksum mismatch")));
                 return;
             }
             read(request, runs, stop.offset, stop.bytes);
@@ -222,8 +225,10 @@ final class WalFetcher {
     private enum StopReason {
         ENOUGH,
         END_OF_BUFFER,
- /** The record stands for an entry of a corrupt last batch. */
- PLACEHOLDER, CORRUPT }
+        /** The record stands for an entry of a corrupt last batch. */
+        PLACEHOLDER,
+        CORRUPT
+    }
 
     /** Where parsing stopped, and how many bytes must be read from there to continue. */
     private record ParseStop(StopReason reason, int offset, int bytes) {}

@@ -1,7 +1,5 @@
 package io.jangada.node.storage;
 
-import java.util.stream.LongStream;
-import java.util.TreeSet;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Entries;
@@ -16,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** Drives a journal in a test and keeps a simple model of what it must hold. */
 final class JournalHarness {
@@ -86,7 +86,9 @@ final class JournalHarness {
                     @Override
                     public boolean damaged(long first, long last, String where) {
                         LongStream.rangeClosed(first, last).forEach(damaged::add);
-                        return repairsDamage || journal.recoveredDamage().stream().anyMatch(entry -> entry.index() == first);
+                        return repairsDamage
+                                || journal.recoveredDamage().stream()
+                                        .anyMatch(entry -> entry.index() == first);
                     }
 
                     @Override

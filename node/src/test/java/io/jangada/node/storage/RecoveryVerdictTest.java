@@ -28,7 +28,11 @@ final class RecoveryVerdictTest {
             boolean whole = header && payload && chain;
             assertThat(verdict == RecoveryVerdict.KEEP).isEqualTo(whole);
             if (!whole && !beyond) {
-                assertThat(verdict).isEqualTo(header && !chain ? RecoveryVerdict.REFUSE : RecoveryVerdict.DAMAGED);
+                assertThat(verdict)
+                        .isEqualTo(
+                                header && !chain
+                                        ? RecoveryVerdict.REFUSE
+                                        : RecoveryVerdict.DAMAGED);
             }
             if (verdict == RecoveryVerdict.TRUNCATE) {
                 assertThat(beyond && !identifier).isTrue();
@@ -41,10 +45,17 @@ final class RecoveryVerdictTest {
         assertThat(counts)
                 .isEqualTo(
                         Map.of(
-                                RecoveryVerdict.KEEP, 16,
-                                RecoveryVerdict.TRUNCATE, 20,
-                                RecoveryVerdict.TRUNCATE_AND_SAVE, 15,
-                                RecoveryVerdict.SUSPECT, 5,
-                                RecoveryVerdict.DAMAGED, 40, RecoveryVerdict.REFUSE, 32));
+                                RecoveryVerdict.KEEP,
+                                16,
+                                RecoveryVerdict.TRUNCATE,
+                                20,
+                                RecoveryVerdict.TRUNCATE_AND_SAVE,
+                                15,
+                                RecoveryVerdict.SUSPECT,
+                                5,
+                                RecoveryVerdict.DAMAGED,
+                                40,
+                                RecoveryVerdict.REFUSE,
+                                32));
     }
 }

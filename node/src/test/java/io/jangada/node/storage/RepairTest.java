@@ -1,6 +1,5 @@
 package io.jangada.node.storage;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.BootClaim;
@@ -15,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -314,7 +314,7 @@ final class RepairTest {
         boolean readable = what.equals("command");
         Inspection found = Inspection.of(disk.copy(), JournalHarness.IDENTITY, true);
         assertThat(found.isRefused()).isEqualTo(!readable);
- assertThat(found.hides()).isEqualTo(!readable);
+        assertThat(found.hides()).isEqualTo(!readable);
         assertThat(found.members()).isEqualTo(readable ? InspectionTest.THREE : null);
     }
 

@@ -217,7 +217,8 @@ final class WalCompactionTest {
     }
 
     @Test
-    @DisplayName("R22: an identity from before a compaction is refused, and a lost segment is noticed")
+    @DisplayName(
+            "R22: an identity from before a compaction is refused, and a lost segment is noticed")
     void refusesIdentityFromBeforeCompaction() {
         MemoryDisk disk = new MemoryDisk();
         JournalHarness harness = withEightEntries(disk);

@@ -80,7 +80,7 @@ final class WalCompatibilityTest {
     void refusesFlippedByteAndNamesFile(String version) throws IOException {
         unpack("/journal-" + version + ".zip");
         Path orderly = directory.resolve("orderly");
-        
+
         assertRefused(orderly, "identity", 60, MetadataBlock.BYTES + 60);
         assertRefused(orderly, "vote", 60, MetadataBlock.BYTES + 60);
         JournalHarness.recover(FileDisk.open(orderly), false).journal().close();
@@ -103,7 +103,10 @@ final class WalCompatibilityTest {
         found.journal().close();
 
         for (String segment : segments) {
-            assertThat(found.warnings()).anyMatch(line -> line.startsWith(segment + " at offset 8192") && line.contains("had been fsynced"));
+            assertThat(found.warnings())
+                    .anyMatch(line ->
+                            line.startsWith(segment + " at offset 8192")
+                                    && line.contains("had been fsynced"));
         }
     }
 

@@ -48,7 +48,7 @@ final class WalRecordRulesTest {
         for (int length : new int[] {(1 << 24) - 1, -1, Integer.MAX_VALUE, 9000}) {
             MemoryDisk disk = twoBatches(false);
             bytes(disk).putInt(batch(1) + 56, length);
- assertThat(refusalReason(disk, true))
+            assertThat(refusalReason(disk, true))
                     .startsWith(
                             SEGMENT + " at offset 12288: record 2, COMMAND with index 1 and term 1")
                     .contains("had been fsynced");
@@ -60,7 +60,7 @@ final class WalRecordRulesTest {
     void detectsCorruptPayload() {
         MemoryDisk disk = twoBatches(false);
         disk.bytes(SEGMENT)[batch(1) + WalRecordHeader.BYTES + 9] ^= 1;
- assertThat(refusalReason(disk, true))
+        assertThat(refusalReason(disk, true))
                 .startsWith(SEGMENT + " at offset 12288: record 2, COMMAND");
     }
 
@@ -153,7 +153,8 @@ final class WalRecordRulesTest {
     void corruptionBeforeValidRecordIsNotTornTail() {
         MemoryDisk disk = twoBatches(false);
         bytes(disk).put(batch(1), new byte[WalLayout.BLOCK]);
-        assertThat(refusalReason(disk.copy(), true)).startsWith(SEGMENT + " at offset 12288: record 2");
+        assertThat(refusalReason(disk.copy(), true))
+                .startsWith(SEGMENT + " at offset 12288: record 2");
         Opening.Recovered withPeers = JournalHarness.recover(disk, false);
         assertThat(withPeers.log().last()).isEqualTo(2);
         assertThat(withPeers.suspectFrom()).isEqualTo(1);
@@ -278,8 +279,7 @@ final class WalRecordRulesTest {
     }
 
     @Test
-    @DisplayName(
-            "R24: a sole member with a corrupt entry truncates, deletes and writes nothing")
+    @DisplayName("R24: a sole member with a corrupt entry truncates, deletes and writes nothing")
     void neverTruncatesDurableRecords() {
         MemoryDisk disk = twoBatches(false);
         bytes(disk).put(batch(1), new byte[512]);

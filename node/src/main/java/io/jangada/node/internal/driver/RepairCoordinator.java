@@ -296,7 +296,7 @@ public final class RepairCoordinator {
      */
     private boolean isBeyondResend(RepairAttempt attempt) {
         return attempt.entry.wasDurable()
-                && !raft.members().voters().isEmpty()
+                && !peers.connected().isEmpty()
                 && peers.others().stream().allMatch(attempt::cannotHelp)
                 && peers.connected().stream().allMatch(attempt::cannotHelp);
     }

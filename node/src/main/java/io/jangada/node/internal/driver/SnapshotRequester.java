@@ -32,7 +32,9 @@ final class SnapshotRequester {
     private long askedNanos;
     private volatile boolean promised;
 
-    /** A peer is passed over after this many responses without an offer. It doubles each time. */
+    /**
+     * A peer is passed over after this many responses without a usable offer. It doubles each time.
+     */
     private long waitsMax = 64;
 
     private long waits;
@@ -95,14 +97,13 @@ final class SnapshotRequester {
         }
         Snapshot offer = response.offer();
         promised = offer != null || response.preparing();
-        if (offer == null && promised && ++waits > waitsMax) {
+        if (offer != null && mayDownload(offer, term)) {
+            snapshots.fetch(new Output.FetchSnapshot(from, offer));
+        } else if (promised && ++waits > waitsMax) {
             waitsMax *= 2;
             promised = false;
         }
         requestsLeft = promised ? REQUESTS_MAX : 0;
-        if (offer != null && mayDownload(offer, term)) {
-            snapshots.fetch(new Output.FetchSnapshot(from, offer));
-        }
     }
 
     /**

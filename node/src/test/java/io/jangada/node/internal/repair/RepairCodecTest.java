@@ -22,8 +22,13 @@ final class RepairCodecTest {
             List.of(
                     new RepairMessage.EntryRequest(5, 9, 2),
                     new RepairMessage.EntryResponse(
-                            5, 2, Availability.INTACT,
-                            List.of(Payload.NO_OP, Payload.of(MEMBERS), new Payload(Payload.Kind.COMMAND, Bytes.utf8("x")))),
+                            5,
+                            2,
+                            Availability.INTACT,
+                            List.of(
+                                    Payload.NO_OP,
+                                    Payload.of(MEMBERS),
+                                    new Payload(Payload.Kind.COMMAND, Bytes.utf8("x")))),
                     new RepairMessage.EntryResponse(5, 2, Availability.ABSENT, List.of()),
                     new RepairMessage.SnapshotRequest(7),
                     new RepairMessage.SnapshotResponse(null, true),
@@ -61,7 +66,8 @@ final class RepairCodecTest {
         for (RepairMessage message : MESSAGES) {
             byte[] bytes = bytesOf(message);
             for (int length = 0; length < bytes.length; length++) {
-                assertThat(RepairCodec.decode(payload(Bytes.copyOf(bytes).slice(0, length)))).isNotEqualTo(message);
+                assertThat(RepairCodec.decode(payload(Bytes.copyOf(bytes).slice(0, length))))
+                        .isNotEqualTo(message);
             }
             bytes[0] = 99;
             assertThat(RepairCodec.decode(payload(Bytes.copyOf(bytes)))).isNull();
@@ -76,7 +82,8 @@ final class RepairCodecTest {
                         new RepairMessage.EntryRequest(1, 1 + RepairCodec.ENTRIES_MAX, 1),
                         new RepairMessage.EntryRequest(0, 1, 1),
                         new RepairMessage.EntryResponse(1, 1, Availability.INTACT, List.of()),
-                        new RepairMessage.EntryResponse(1, 1, Availability.INTACT, List.of(malformed)))) {
+                        new RepairMessage.EntryResponse(
+                                1, 1, Availability.INTACT, List.of(malformed)))) {
             assertThat(RepairCodec.decode(RepairCodec.encode(0, 1, message).payloads())).isNull();
         }
     }
