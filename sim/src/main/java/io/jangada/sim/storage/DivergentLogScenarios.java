@@ -3,6 +3,7 @@ package io.jangada.sim.storage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Entries;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.StoredRecord;
 import io.jangada.sim.storage.RepairRow.Ending;
 import io.jangada.sim.storage.RepairRow.Scenario;
 import io.jangada.sim.storage.ThreeMemberCluster.EntryId;
@@ -61,11 +62,15 @@ final class DivergentLogScenarios {
         ScriptedHost lagging = cluster.after(leader, 1);
         lagging.stop();
         cluster.write(1);
+        // After a crash its last batch is unproven, so it cannot help a leader to commit damage.
+        ScriptedHost other = cluster.after(leader, 2);
+        other.crash();
         cluster.stopAll();
         long index = cluster.committed();
         leader.damageEntry(index);
         if (choice.happens(0.5)) {
-            cluster.after(leader, 2).damageEntry(index);
+            StoredRecord last = StoredRecord.readAll(other.disk).getLast();
+            other.disk.flip(last.file(), last.offset() + last.bytes() - 1, 0);
             cluster.startAll();
             cluster.requireStopsNaming(Set.of(cluster.committedEntry(index)));
             return Ending.UNAVAILABLE;
