@@ -117,7 +117,7 @@ final class CorruptStoreIT {
         Files.delete(table);
 
         cluster.start(VICTIM);
-        assertStopsWith(table.getFileName().toString(), "no other member could send another");
+        assertStopsWith(table.getFileName().toString(), "no other member could send a snapshot");
 
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             cluster.start(member);

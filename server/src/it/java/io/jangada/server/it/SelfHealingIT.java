@@ -123,7 +123,7 @@ final class SelfHealingIT {
         for (int member : ALL) {
             assertThat(cluster.member(member).awaitExit()).isEqualTo(JangadaCommand.HALTED);
             assertThat(cluster.member(member).log().lines().toList().getLast())
-                    .contains("no other member could send another");
+                    .contains("no other member could send a snapshot");
         }
     }
 

@@ -49,8 +49,8 @@ public final class RepairCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "Repair even if the cluster has other members. Entries that this member"
-                            + " acknowledged to them may be lost.")
+                    "Repair even if the cluster has other members, instead of fetching damaged"
+                        + " entries from them. Entries that this member acknowledged may be lost.")
     private boolean force;
 
     @Override
@@ -110,8 +110,11 @@ public final class RepairCommand implements Callable<Integer> {
                 directory
                         + ": nothing to repair; the server can start on this directory"
                         + (report.awaitsEntries()
-                                ? ", and fetches its damaged log entries from the other members."
-                                        + " If those are lost, --force discards the entries"
+                                ? ", and fetches its damaged log entries from the other members"
+                                        + (force
+                                                ? ""
+                                                : ". If those are lost, --force discards the"
+                                                        + " entries")
                                 : ""));
         return 0;
     }

@@ -521,7 +521,6 @@ public final class MemberServer implements AutoCloseable {
     boolean isAidedByPeer() {
         NodeMetrics metrics = node.metrics();
         return metrics.isRepairSnapshotPromised()
-                || replica.stats().snapshotExpected() > 0
                 || (replica.leader() != null && !metrics.awaitsRepairSnapshot());
     }
 

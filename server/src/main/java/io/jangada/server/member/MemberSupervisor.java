@@ -46,7 +46,7 @@ public final class MemberSupervisor implements AutoCloseable {
         final CompletableFuture<MemberServer> member = new CompletableFuture<>();
 
         /** Both the node and the scrubber may report one corruption. */
-        final AtomicBoolean isReported = new AtomicBoolean();
+        final AtomicBoolean reported = new AtomicBoolean();
 
         /** Set before the member is closed for a rebuild. */
         volatile @Nullable EngineException corruption;
@@ -63,7 +63,7 @@ public final class MemberSupervisor implements AutoCloseable {
             EngineException found = findCorruption(cause);
             if (found == null) {
                 stop.fatal(reason, cause);
-            } else if (!isReported.getAndSet(true)) {
+            } else if (!reported.getAndSet(true)) {
                 // Closing joins the thread that reports the failure.
                 Thread.ofPlatform()
                         .daemon()
@@ -180,7 +180,7 @@ public final class MemberSupervisor implements AutoCloseable {
                 aidedNanos = System.nanoTime();
             } else if (waitedMillis >= (long) UNAIDED_TIMEOUTS_MAX * config.electionMillis()) {
                 stop.fatal(
-                        "%s; for %d s no other member could send another; start this member again once a majority runs and one of them is intact, or recover the cluster from an intact member or a backup"
+                        "%s; for %d s no other member could send a snapshot; start this member again once a majority runs and one of them is intact, or recover the cluster from an intact member or a backup"
                                 .formatted(setAside, waitedMillis / 1000),
                         null);
             }
