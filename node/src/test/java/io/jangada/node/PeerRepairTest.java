@@ -99,7 +99,6 @@ final class PeerRepairTest extends DurableClusterTestBase {
         damage(follower, C);
 
         VirtualMember again = world.restart(follower);
-        world.leader().member.receiver().lost(again.id);
 
         awaitSum(again, A + B + C);
         assertThat(again.member.metrics().entriesRepaired()).isEqualTo(2);
@@ -246,7 +245,6 @@ final class PeerRepairTest extends DurableClusterTestBase {
         damage(world.get(3), A);
 
         VirtualMember again = world.restart(world.get(3));
-        world.leader().member.receiver().lost(again.id);
 
         awaitSumEverywhere(B + C + 45);
         assertThat(again.member.members()).isEqualTo(changed);

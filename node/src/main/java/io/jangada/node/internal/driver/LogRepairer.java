@@ -15,6 +15,7 @@ import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,7 @@ final class LogRepairer {
             ask(request, now);
         } else if (now - askedNanos >= retryNanos) {
             ask(requestFor(next), now);
+            askLeaderToResend(next);
         }
     }
 
@@ -164,6 +166,28 @@ final class LogRepairer {
         askedNanos = now;
         if (!storing) {
             peers.capable().forEach(peer -> peers.send(peer, request));
+        }
+    }
+
+    /**
+     * Makes the leader resend a suspect entry. It may count the entry as acknowledged, and takes a
+     * rejection for stale unless that names an index beyond all that it has counted.
+     */
+    private void askLeaderToResend(DamagedEntry entry) {
+        Status status = raft.status();
+        ServerId leader = status.leader();
+        if (leader != null
+                && entry.wasDurable()
+                && entry.index() == journal.firstSuspectIndex()
+                && raft.durableTerm() == status.currentTerm()) {
+            long hint = entry.index() - 1;
+            peers.send(
+                    leader,
+                    new Message.AppendRejected(
+                            status.currentTerm(),
+                            status.lastLogIndex() + 1,
+                            hint,
+                            raft.term(hint)));
         }
     }
 

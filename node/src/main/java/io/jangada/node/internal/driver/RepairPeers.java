@@ -6,6 +6,7 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.repair.RepairCodec;
 import io.jangada.node.internal.repair.RepairMessage;
+import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 
@@ -77,6 +78,12 @@ final class RepairPeers {
         Frame frame = RepairCodec.encode(config.group(), raft.durableTerm(), message);
         if (readmission.allows(frame.message())) {
             sender.send(to, frame.message(), frame.payloads());
+        }
+    }
+
+    void send(ServerId to, Message.AppendRejected rejection) {
+        if (readmission.allows(rejection)) {
+            sender.send(to, rejection, List.of());
         }
     }
 }
