@@ -3,6 +3,9 @@ package io.jangada.sim;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
 /** Entry point of the test tools: the simulator, the model checker and the fault scoreboard. */
 @Command(
         name = "jangada",
@@ -13,12 +16,16 @@ public final class Main {
     /** Exit status after an error that was reported in one line on standard error. */
     static final int EXIT_FAILURE = 1;
 
+    /** The logging framework keeps a logger's level only while the logger is referenced. */
+    private static final Logger MEMBER_LOG = Logger.getLogger("io.jangada.node");
+
     private Main() {}
 
     /**
      * Runs a command and exits with 0, or with 1 if a check failed or the arguments are invalid.
      */
     public static void main(String[] arguments) {
+        MEMBER_LOG.setLevel(Level.OFF); // Thousands of simulated members would bury the report.
         System.exit(run(arguments));
     }
 
