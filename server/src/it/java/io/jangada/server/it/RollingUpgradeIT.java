@@ -143,7 +143,10 @@ final class RollingUpgradeIT {
             Await.until(
                     "the version rises on m" + i,
                     () -> status(i).clusterVersion() == ClusterVersion.LATEST);
-            cluster.member(member).awaitLine("moved the store");
+            // A member that was behind receives a store on disk as a snapshot, and moves none.
+            Await.until(
+                    "the store of m" + i + " is on disk",
+                    () -> metric(i, "jangada_store_on_disk") == 1);
         }
         cluster.member(0).awaitLine("the cluster version rose from 1 to 2");
         putLargeValue(0, LARGE_VALUE_BYTES);
