@@ -147,8 +147,10 @@ class RequestsTest extends ClusterTestBase {
                         RaftException.class,
                         failure -> assertThat(failure.mayHaveTakenEffect()).isTrue());
         events.await("failed member 1 has failed");
-        assertThat(events.events.subList(0, 3))
-                .containsExactly("members [1] []", "leading", "no leader");
+        // The listener may have been added before the member announced its leadership.
+        assertThat(events.events)
+                .startsWith("members [1] []")
+                .containsSequence("leading", "no leader");
         assertRejected(node.propose(Counter.add(1)).join(), FailureReason.STOPPED);
         assertFails(node.read(() -> 0), FailureReason.STOPPED, "NumberFormatException");
         assertThat(node.status().isLeader()).isFalse();
