@@ -243,7 +243,8 @@ final class RecoveryReader {
         if (scan != null) {
             return replay.replayLast(scan);
         }
-        if (replay.durableWatermark() > 0) {
+        // Compaction may delete all records before the first batch of a new segment is durable.
+        if (replay.durableWatermark() > replay.lastOrdinal()) {
             throw new RecoveryException(
                     "a segment is missing: the write-ahead log has no records, but record "
                             + replay.durableWatermark()

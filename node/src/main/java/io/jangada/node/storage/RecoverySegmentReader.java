@@ -47,7 +47,7 @@ final class RecoverySegmentReader {
      * @param last the last segment with records; null if there is none
      * @param blank preallocated segments that were never used
      * @param obsolete files whose records are all superseded or compacted
-     * @param highest the highest segment number
+     * @param highest the highest segment number that exists or was compacted
      */
     record Result(
             @Nullable WalSegmentScan last,
@@ -74,13 +74,13 @@ final class RecoverySegmentReader {
                 }
             }
         }
-        requireRegisteredSegments(files, registered);
+        requireRegisteredSegments(files, first, registered);
         if (last != null) {
             requireFullSize(last.segment, last.size);
             // The last batch may have been entirely in the unreadable blocks, leaving no trace.
             requireReadable(last);
         }
-        return new Result(last, blank, obsolete, highest);
+        return new Result(last, blank, obsolete, Math.max(highest, first - 1));
     }
 
     /**
@@ -94,9 +94,9 @@ final class RecoverySegmentReader {
      * Checks that no registered segment after the last one with records is missing. They were
      * created consecutively, and any of them may have been appended to.
      */
-    private void requireRegisteredSegments(List<String> files, long registered)
+    private void requireRegisteredSegments(List<String> files, long first, long registered)
             throws RecoveryException {
-        long next = last == null ? registered : last.segment.number + 1;
+        long next = last != null ? last.segment.number + 1 : first > 0 ? first : registered;
         for (long number = Math.min(next, registered); number <= registered; number++) {
             if (registered != 0 && !files.contains(WalLayout.segmentFile(number))) {
                 throw new RecoveryException(WalLayout.segmentFile(number) + " is missing");

@@ -103,6 +103,9 @@ final class MemoryDisk implements Disk {
     /** Whether a process that ignores file locks has written itself into the lock file. */
     boolean lockStolen;
 
+    /** Whether submitted operations are neither run nor completed. */
+    boolean stuck;
+
     /** Runs once, just before the next read. */
     @Nullable Runnable beforeRead;
 
@@ -319,6 +322,9 @@ final class MemoryDisk implements Disk {
 
     @Override
     public void submit(Operation operation, Completion done) {
+        if (stuck) {
+            return;
+        }
         IOException failure = null;
         try {
             switch (operation) {

@@ -442,4 +442,71 @@ final class WalCompactionTest {
                 .filter(JournalHarness.ModelEntry::isCompacted)
                 .count();
     }
+
+    /** Compacts all entries away while the first batch of a new segment is being written. */
+    private static MemoryDisk compactedUpToBlankSegment() {
+        MemoryDisk disk = new MemoryDisk();
+        JournalHarness harness = begin(disk);
+        harness.append(1, 1, 1, 900).drain().append(2, 1, 1, 900).drain();
+        disk.stuck = true;
+        harness.append(3, 1, 1, 900);
+        assertThat(harness.journal.turn(Lane.APPEND)).isTrue();
+        harness.compact(2);
+        while (harness.journal.turn(Lane.PREPARE)) {}
+        return disk.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> false));
+    }
+
+    @Test
+    void recoversLogThatWasCompactedUpToBlankSegment() {
+        MemoryDisk disk = compactedUpToBlankSegment();
+
+        Opening.Recovered found = JournalHarness.recover(disk, false);
+
+        assertThat(found.warnings()).isEmpty();
+        assertThat(found.log().first()).isEqualTo(3);
+        assertThat(found.log().last()).isEqualTo(2);
+        assertThat(found.prevTerm()).isEqualTo(1);
+    }
+
+    /** Two interrupted recoveries can take the names of both blank segments away. */
+    @Test
+    void keepsAppendsAfterInterruptedRecoveriesOfLogWithoutRecords() {
+        MemoryDisk start = compactedUpToBlankSegment();
+        MemoryDisk counted = start.copy();
+        JournalHarness.recover(counted, false);
+        int withoutSegments = 0;
+        for (int first = 1; first <= counted.operations; first++) {
+            for (int second = 1; second <= counted.operations; second++) {
+                MemoryDisk disk = interruptRecovery(interruptRecovery(start.copy(), first), second);
+                withoutSegments += segments(disk).isEmpty() ? 1 : 0;
+                JournalHarness.restart(disk, false, new JournalHarness.Model())
+                        .drain()
+                        .append(3, 1, 1, 10)
+                        .drain();
+                disk.close();
+                assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(3);
+            }
+        }
+        assertThat(withoutSegments).isPositive();
+    }
+
+    private static MemoryDisk interruptRecovery(MemoryDisk disk, int operations) {
+        disk.powerFailsAfter = disk.operations + operations;
+        try {
+            JournalHarness.recover(disk, false);
+        } catch (MemoryDisk.PowerFailure expected) {
+            // The caller continues with what has reached the disk.
+        }
+        return disk.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> true));
+    }
+
+    @Test
+    void refusesLogWithoutRecordsWhoseFirstSegmentIsMissing() {
+        MemoryDisk disk = compactedUpToBlankSegment();
+        assertThat(segments(disk)).hasSizeGreaterThan(1);
+        String first = segments(disk).getFirst();
+        disk.remove(first);
+
+        assertThat(refusalReason(disk)).isEqualTo(first + " is missing");
+    }
 }
