@@ -5,4 +5,5 @@ module io.jangada.database {
     requires static org.jspecify;
 
     exports io.jangada.database;
+    exports io.jangada.database.consistency;
 }

@@ -34,6 +34,7 @@ public final class StoreImage implements Image {
     private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
     private final Iterator<Lease> leases;
     private final boolean withEventOrders;
+    private final boolean full;
     private boolean headerWritten;
     private boolean ended;
 
@@ -43,7 +44,16 @@ public final class StoreImage implements Image {
     private int returnedBytes;
 
     StoreImage(io.jangada.kv.Image store, AuthStore.State auth, boolean withEventOrders) {
+        this(store, auth, withEventOrders, store.isFull());
+    }
+
+    private StoreImage(
+            io.jangada.kv.Image store,
+            AuthStore.State auth,
+            boolean withEventOrders,
+            boolean full) {
         this.withEventOrders = withEventOrders;
+        this.full = full;
         this.store = store;
         this.auth = auth;
         this.leases = store.leases().iterator();
@@ -60,6 +70,14 @@ public final class StoreImage implements Image {
      */
     public StoreImage reopenForMeasuring() {
         return new StoreImage(store.reopenForMeasuring(), auth, withEventOrders);
+    }
+
+    /**
+     * Like {@link #reopen}, for comparing members: the pieces leave out the quota alarm and the
+     * order of the events within a revision, for which no member should stop serving.
+     */
+    public StoreImage reopenForComparing() {
+        return new StoreImage(store.reopen(), auth, false, false);
     }
 
     /**
@@ -173,7 +191,7 @@ public final class StoreImage implements Image {
                     new StoreSnapshotHeader(
                             store.revision(),
                             store.compactRevision(),
-                            store.isFull(),
+                            full,
                             store.leaseKeeper(),
                             store.leaseGrants(),
                             store.leases().size()));

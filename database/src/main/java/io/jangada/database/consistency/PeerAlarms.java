@@ -1,0 +1,35 @@
+package io.jangada.database.consistency;
+
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import java.util.List;
+import java.util.TreeMap;
+
+/** The alarms of the other members, as far as the log since this member's start shows them. */
+final class PeerAlarms {
+    private record Alarm(long index, boolean raised) {}
+
+    private final TreeMap<ServerId, Alarm> latest = new TreeMap<>();
+
+    /** Raises or clears an alarm, unless a later log entry has already decided about it. */
+    void set(ServerId member, long index, boolean raised) {
+        latest.merge(
+                member,
+                new Alarm(index, raised),
+                (known, next) -> next.index >= known.index ? next : known);
+    }
+
+    void forgetRemoved(Members members) {
+        latest.keySet().retainAll(members.all());
+    }
+
+    List<ServerId> raised() {
+        return latest.keySet().stream().filter(this::isRaised).toList();
+    }
+
+    private boolean isRaised(ServerId member) {
+        Alarm alarm = latest.get(member);
+        return alarm != null && alarm.raised;
+    }
+}
