@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Passes applied commands and restores from the apply thread to the checker. Thread-safe. */
 final class CheckInbox {
-    /** Beyond this, requests and reports are dropped, which can only leave a check undecided. */
+    /** Beyond this, commands are dropped, which leaves a check undecided or an alarm raised. */
     static final int CAPACITY = 1024;
 
     sealed interface Event {}
@@ -30,8 +30,10 @@ final class CheckInbox {
      */
     private boolean hashing;
 
+    private boolean closed;
+
     synchronized void add(long index, CheckCommand command, Supplier<StoreImage> snapshots) {
-        if (events.size() >= CAPACITY) {
+        if (closed || events.size() >= CAPACITY) {
             return;
         }
         boolean toHash = command instanceof CheckCommand.Request && !hashing;
@@ -51,5 +53,16 @@ final class CheckInbox {
 
     synchronized void endHashing() {
         hashing = false;
+    }
+
+    /** Closes the queued snapshot, and takes no further one. */
+    synchronized void close() {
+        closed = true;
+        for (Event event : events) {
+            if (event instanceof Applied applied && applied.snapshot() != null) {
+                applied.snapshot().close();
+            }
+        }
+        events.clear();
     }
 }

@@ -35,6 +35,9 @@ public final class ConsistencyChecker implements AutoCloseable {
     /** The number of checks for which late hashes still count. */
     static final int ROUNDS_MAX = 8;
 
+    /** A peer skips a request while it hashes for an earlier one, so one request is too few. */
+    private static final int START_REQUESTS_MAX = 2;
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** A member waits this many times as long for the others' hashes as its own has taken. */
@@ -61,7 +64,7 @@ public final class ConsistencyChecker implements AutoCloseable {
     /** The verdict that calls for a rebuild, until the host has started that. */
     private @Nullable CheckResult pendingRebuild;
 
-    private boolean hasRequested;
+    private long requestCount;
     private long nextRequestNanos;
     private long lastCheckNanos;
     private long checkedCompactRevision = -1;
@@ -104,7 +107,8 @@ public final class ConsistencyChecker implements AutoCloseable {
     }
 
     /**
-     * Returns the command that makes a member serve again until a later check raises its alarm.
+     * Returns the command that makes a member serve again until a later check raises its alarm. An
+     * outvoted member ignores it.
      *
      * @param member the member's id, or 0 for all members
      */
@@ -130,6 +134,15 @@ public final class ConsistencyChecker implements AutoCloseable {
     /** Any thread may call this. */
     public StoreTrust trust() {
         return trust;
+    }
+
+    /**
+     * Whether this member has the alarm. It must then send no snapshot, because the copy would
+     * agree with it in the next check. Any thread may call this.
+     */
+    public boolean hasAlarm() {
+        StoreTrust current = trust;
+        return current != StoreTrust.TRUSTED && current != StoreTrust.UNCHECKED;
     }
 
     /** The members that are known to have the alarm, this one too. Any thread may call this. */
@@ -178,10 +191,17 @@ public final class ConsistencyChecker implements AutoCloseable {
                     }
                 }
                 if (disarm.names(self) && applied.index() >= decidedIndex) {
-                    decidedIndex = applied.index();
-                    clearAlarm(host);
+                    disarm(host, applied.index());
                 }
             }
+        }
+    }
+
+    /** A store that a majority has outvoted is known to be wrong, so it never serves again. */
+    private void disarm(CheckHost host, long index) {
+        if (trust != StoreTrust.OUTVOTED) {
+            decidedIndex = index;
+            clearAlarm(host);
         }
     }
 
@@ -198,9 +218,21 @@ public final class ConsistencyChecker implements AutoCloseable {
             hashing.urgent |= request.urgent();
         }
         if (rounds.size() > ROUNDS_MAX) {
-            long oldest = rounds.firstKey();
-            boolean inUse = hashing != null && hashing.round.index == oldest;
-            rounds.remove(inUse ? rounds.higherKey(oldest) : Long.valueOf(oldest));
+            evictRound();
+        }
+    }
+
+    /** The oldest check stays until its verdict, or frequent checks would never time out. */
+    private void evictRound() {
+        CheckRound oldest = rounds.firstEntry().getValue();
+        for (CheckRound round : rounds.values()) {
+            boolean isHashed = hashing != null && hashing.round == round;
+            boolean isAwaited =
+                    round == oldest && round.deadlineNanos != null && round.ownVerdict == null;
+            if (!isHashed && !isAwaited) {
+                rounds.remove(round.index);
+                return;
+            }
         }
     }
 
@@ -208,6 +240,7 @@ public final class ConsistencyChecker implements AutoCloseable {
     private void onRestored() {
         endHashing();
         rounds.clear();
+        peerAlarms.clear();
         pendingRebuild = null;
         if (alarmIndex > 0) {
             trust = StoreTrust.SUSPECT;
@@ -216,7 +249,11 @@ public final class ConsistencyChecker implements AutoCloseable {
 
     private void hashNextPiece(CheckHost host, long nowNanos) {
         Hashing current = hashing;
-        if (current == null || (!current.urgent && nowNanos - current.nextPieceNanos < 0)) {
+        if (current == null) {
+            return;
+        }
+        current.urgent |= trust != StoreTrust.TRUSTED;
+        if (!current.urgent && nowNanos - current.nextPieceNanos < 0) {
             return;
         }
         int bytes;
@@ -237,7 +274,7 @@ public final class ConsistencyChecker implements AutoCloseable {
         long deadlineNanos = nowNanos + Math.max(waitNanos, policy.timeout().toNanos());
         current.round.hashes.put(self, hash);
         current.round.deadlineNanos = deadlineNanos;
-        if (hasRequested && trust != StoreTrust.TRUSTED) {
+        if (requestCount > 0 && trust != StoreTrust.TRUSTED) {
             nextRequestNanos = deadlineNanos;
         }
         lastCheckNanos = nowNanos;
@@ -329,7 +366,8 @@ public final class ConsistencyChecker implements AutoCloseable {
     private void requestIfDue(CheckHost host, Members members, long nowNanos) {
         boolean supported = host.clusterVersion() >= CLUSTER_VERSION;
         boolean hasPeers = members.all().size() > 1;
-        if (trust == StoreTrust.UNCHECKED && (!hasPeers || !supported || hasRequested)) {
+        if (trust == StoreTrust.UNCHECKED
+                && (!hasPeers || !supported || requestCount >= START_REQUESTS_MAX)) {
             trust = StoreTrust.TRUSTED;
             if (hasPeers) {
                 host.startCheckSkipped(
@@ -341,7 +379,7 @@ public final class ConsistencyChecker implements AutoCloseable {
         boolean urgent = trust != StoreTrust.TRUSTED && trust != StoreTrust.OUTVOTED;
         boolean periodic = hasPeers && host.isLeader() && isPeriodicCheckDue(host, nowNanos);
         if (supported && (urgent || periodic)) {
-            hasRequested = true;
+            requestCount++;
             lastCheckNanos = nowNanos;
             if (urgent) {
                 nextRequestNanos = nowNanos + policy.timeout().toNanos();
@@ -390,10 +428,6 @@ public final class ConsistencyChecker implements AutoCloseable {
             hashing.hasher.close();
             hashing = null;
         }
-        for (CheckInbox.Event event = inbox.poll(); event != null; event = inbox.poll()) {
-            if (event instanceof CheckInbox.Applied applied && applied.snapshot() != null) {
-                applied.snapshot().close();
-            }
-        }
+        inbox.close();
     }
 }

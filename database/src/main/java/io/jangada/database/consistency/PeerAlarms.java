@@ -6,7 +6,9 @@ import io.jangada.raft.ServerId;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The alarms of the other members, as far as the log since this member's start shows them. */
+/**
+ * The alarms of the other members, as far as the log since the last start or restore shows them.
+ */
 final class PeerAlarms {
     private record Alarm(long index, boolean raised) {}
 
@@ -18,6 +20,10 @@ final class PeerAlarms {
                 member,
                 new Alarm(index, raised),
                 (known, next) -> next.index >= known.index ? next : known);
+    }
+
+    void clear() {
+        latest.clear();
     }
 
     void forgetRemoved(Members members) {

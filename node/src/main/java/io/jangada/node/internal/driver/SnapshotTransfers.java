@@ -143,8 +143,8 @@ final class SnapshotTransfers {
             captureNotBeforeNanos = now + GONE_NANOS;
             LOG.log(
                     Level.WARNING,
-                    "a follower needs a snapshot and cannot catch up, because"
-                            + " StateMachine.snapshot() returned null");
+                    "a follower needs a snapshot and cannot catch up, because the state machine"
+                            + " returned null instead of one");
         } else if ((transfers.isEmpty() && !requestedForRepair)
                 || index == 0
                 || index < raft.status().firstLogIndex() - 1) {
