@@ -306,6 +306,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: jangada_corrupt_alarm{job="jangada", instance="a"}
+        values: 0x5 1 0x30
+    alert_rule_test:
+      - {alertname: JangadaStoreDiffers, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaStoreDiffers
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a has raised the CORRUPT alarm.
+              runbook: docs/operations.md#stores-that-differ
+      - {alertname: JangadaStoreDiffers, eval_time: 25m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="a", use="server", subject="CN=a", serial="1"}
         values: 1210200x30
       - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="b", use="server", subject="CN=b", serial="2"}

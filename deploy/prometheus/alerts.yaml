@@ -162,6 +162,14 @@ groups:
           summary: Member {{ $labels.instance }} has found damage in its log or its store.
           runbook: docs/operations.md#a-damaged-log
 
+      - alert: JangadaStoreDiffers
+        expr: max_over_time(jangada_corrupt_alarm{job=~".*jangada.*"}[15m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.instance }} has raised the CORRUPT alarm.
+          runbook: docs/operations.md#stores-that-differ
+
       - alert: JangadaCertificateExpiring
         expr: >-
           min without (serial) (jangada_certificate_expiry_timestamp_seconds{job=~".*jangada.*"})

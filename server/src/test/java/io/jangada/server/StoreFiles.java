@@ -1,5 +1,14 @@
 package io.jangada.server;
 
+import io.jangada.database.Commands;
+import io.jangada.database.DurableDatabase;
+import io.jangada.kv.Key;
+import io.jangada.kv.Put;
+import io.jangada.kv.Result;
+import io.jangada.kv.Value;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.rocksdb.RocksDbDirectory;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Damages the storage engine in a data directory. */
@@ -66,6 +76,20 @@ public final class StoreFiles {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        }
+    }
+
+    /** Writes a key into a stopped member's store alone, with valid checksums and no log entry. */
+    public static void putBehindTheLog(Path data, String key, String value) {
+        try (DurableDatabase database =
+                new DurableDatabase(
+                        RocksDbDirectory.of(data.resolve("store"), 32 << 20), 1 << 20)) {
+            Position position = database.open();
+            Put put = Put.of(Key.of(key), Value.of(value));
+            Result _ = database.apply(position.index(), Commands.encode(put, Long.MAX_VALUE));
+            database.commit(position);
+            database.store().writeCommits();
+            Objects.requireNonNull(database.store().engine()).flush().join();
         }
     }
 }

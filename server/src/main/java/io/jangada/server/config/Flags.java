@@ -182,13 +182,15 @@ public record Flags(
                 throw new StartupException("\"" + argument + "\" is not a flag");
             }
             int equals = bare.indexOf('=');
-            String name = KnownFlags.canonicalName(equals < 0 ? bare : bare.substring(0, equals));
+            String spelled = equals < 0 ? bare : bare.substring(0, equals);
+            String name = KnownFlags.canonicalName(spelled);
             if (!KnownFlags.isKnown(name) && !name.equals(VERSION)) {
                 throw unknown(name);
             }
             if (equals >= 0) {
                 values.put(name, bare.substring(equals + 1));
-            } else if (takesNextArgument(name, arguments, i)) {
+            } else if (takesNextArgument(
+                    KnownFlags.isSwitch(name) ? spelled : name, arguments, i)) {
                 values.put(name, arguments.get(++i));
             } else {
                 values.put(name, "true");

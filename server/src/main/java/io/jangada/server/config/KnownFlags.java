@@ -213,6 +213,38 @@ public final class KnownFlags {
                                             + " from disk, to find damage while other members can"
                                             + " repair it; 0 turns that off. Not in etcd."),
                             new Flag(
+                                    "corrupt-check-time",
+                                    TIME,
+                                    "1h",
+                                    "Time between two comparisons of the members' stores while this"
+                                        + " member leads; 0 turns them off. In etcd they are off by"
+                                        + " default."),
+                            new Flag(
+                                    "initial-corrupt-check",
+                                    SWITCH,
+                                    "false",
+                                    "After a start, serve no clients until the members have"
+                                            + " compared their stores."),
+                            new Flag(
+                                    "compact-hash-check-enabled",
+                                    SWITCH,
+                                    "false",
+                                    "Also compare the members' stores after a compaction, while"
+                                            + " this member leads."),
+                            new Flag(
+                                    "compact-hash-check-time",
+                                    TIME,
+                                    "1m",
+                                    "Least time between two comparisons for"
+                                            + " --compact-hash-check-enabled."),
+                            new Flag(
+                                    "feature-gates",
+                                    "GATES",
+                                    "",
+                                    "InitialCorruptCheck=true is --initial-corrupt-check, and"
+                                        + " CompactHashCheck=true is --compact-hash-check-enabled."
+                                        + " Other gates have no effect."),
+                            new Flag(
                                     "memory-budget-bytes",
                                     "BYTES",
                                     "the container's memory limit, or 536870912, which is 512 MiB",
@@ -591,11 +623,6 @@ public final class KnownFlags {
                             names("max-snapshots max-wals"),
                             names()),
                     new IgnoredGroup(
-                            "Members do not compare their data. Each member always verifies the"
-                                    + " checksums of its own files.",
-                            names("corrupt-check-time compact-hash-check-time"),
-                            names("compact-hash-check-enabled initial-corrupt-check")),
-                    new IgnoredGroup(
                             "Lease checkpoints are always enabled.",
                             names(),
                             names("enable-lease-checkpoint enable-lease-checkpoint-persist")),
@@ -637,7 +664,7 @@ public final class KnownFlags {
                     new IgnoredGroup(
                             "Jangada has no such setting.",
                             names(
-                                    "feature-gates raft-read-timeout raft-write-timeout",
+                                    "raft-read-timeout raft-write-timeout",
                                     "wait-cluster-ready-timeout downgrade-check-time"),
                             names(
                                     "initial-election-tick-advance socket-reuse-port",

@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.database.consistency.CheckPolicy;
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.backup.BackupFormat;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
  * @param snapshots when snapshots are taken, and how much log is kept
  * @param scrubInterval the pause before each pass that reads the log or the store back; zero turns
  *     scrubbing off
+ * @param consistencyChecks when this member has the members' stores compared
  * @param memoryBudgetBytes the configured {@link MemoryBudget}, or 0 if none is set
  * @param quotaBytes the quota that this member asks for; see {@link ClusterQuota}
  * @param isQuotaSet whether a flag sets that quota
@@ -89,6 +91,7 @@ public record ServerConfig(
         int electionMillis,
         SnapshotPolicy snapshots,
         Duration scrubInterval,
+        CheckPolicy consistencyChecks,
         long memoryBudgetBytes,
         long quotaBytes,
         boolean isQuotaSet,
@@ -154,6 +157,8 @@ public record ServerConfig(
                 new SecurityConfig.Urls(
                         listenClients, more, advertiseClients, listenPeers, advertisePeers);
         long quota = numbers.quotaBytes();
+        int electionMillis =
+                (int) numbers.inRange("election-timeout", 1000, 1, ELECTION_MILLIS_MAX);
         ServerConfig config =
                 new ServerConfig(
                         name,
@@ -171,9 +176,10 @@ public record ServerConfig(
                         numbers.maxClusterVersion(),
                         flags.isEnabled("force-new-cluster"),
                         (int) numbers.inRange("heartbeat-interval", 100, 1, ELECTION_MILLIS_MAX),
-                        (int) numbers.inRange("election-timeout", 1000, 1, ELECTION_MILLIS_MAX),
+                        electionMillis,
                         snapshots(numbers),
                         numbers.scrubInterval(),
+                        ConsistencyCheckFlags.read(flags, electionMillis, warnings),
                         numbers.memoryBudgetBytes(
                                 HeapSizing.limitBytes(), HeapSizing.derivedHeapBytes() > 0),
                         quota == 0 ? DEFAULT_QUOTA_BYTES : quota,

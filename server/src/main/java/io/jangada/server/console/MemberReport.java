@@ -8,6 +8,7 @@ import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -56,9 +57,20 @@ public record MemberReport(
                 status.lastApplied(),
                 replica.hasCaughtUp(),
                 replica.storeBytes(),
-                replica.isFull() ? List.of("NOSPACE") : List.of(),
+                alarms(replica),
                 replica.followers().stream().map(MemberReport::follower).toList(),
                 storage(replica.nodeMetrics()));
+    }
+
+    private static List<String> alarms(Replica replica) {
+        List<String> alarms = new ArrayList<>();
+        if (replica.isFull()) {
+            alarms.add("NOSPACE");
+        }
+        if (replica.isCorrupt()) {
+            alarms.add("CORRUPT");
+        }
+        return alarms;
     }
 
     private static Storage storage(NodeMetrics node) {

@@ -20,8 +20,10 @@ import java.lang.System.Logger.Level;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * The subdirectory {@code store} of a data directory, and the database in it. It opens the engine
@@ -34,6 +36,10 @@ public final class StoreDirectory implements AutoCloseable {
     private static final String SET_ASIDE = "corrupt";
 
     private static final String CORRUPT = "the store is corrupt: ";
+
+    /** The node's snapshot files that hold the whole store, unlike its checkpoints. */
+    private static final Pattern FULL_SNAPSHOT =
+            Pattern.compile("snapshot-\\p{XDigit}+-\\p{XDigit}+");
 
     /** Longer than the node waits for the last flush. */
     private static final long CLOSE_TIMEOUT_SECONDS = 15;
@@ -243,6 +249,17 @@ public final class StoreDirectory implements AutoCloseable {
         Bytes owner = StoreOwner.encode(identity);
         database.setRecord(StoreOwner.RECORD, owner);
         opened = true;
+    }
+
+    /**
+     * Whether setting the engine aside would leave this member no copy of its store. A start would
+     * restore a full snapshot, which the node deletes some seconds after its first checkpoint.
+     */
+    public boolean canBeRebuiltFromPeers() {
+        String[] files = config.dataDir().resolve(DataDirectory.MEMBER).toFile().list();
+        return database.isDurable()
+                && files != null
+                && Arrays.stream(files).noneMatch(FULL_SNAPSHOT.asMatchPredicate());
     }
 
     /** Says that the store is corrupt, and names the file or else the directory. */

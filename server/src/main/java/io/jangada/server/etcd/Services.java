@@ -28,6 +28,7 @@ import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.AdminBarrier;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CatchUpGate;
+import io.jangada.server.etcd.rpc.CorruptStoreGate;
 import io.jangada.server.etcd.rpc.DeadlineInterceptor;
 import io.jangada.server.etcd.rpc.LearnerGate;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -75,13 +76,16 @@ public final class Services {
     private final List<ServerInterceptor> interceptors;
     private final RequestExecutor executor;
     private final Guard guard;
+    private final CorruptStoreGate corruptStoreGate;
 
     private Services(
             List<ServerServiceDefinition> definitions,
             GrpcMetricsInterceptor callCounter,
             List<ServerInterceptor> interceptors,
             RequestExecutor executor,
-            Guard guard) {
+            Guard guard,
+            CorruptStoreGate corruptStoreGate) {
+        this.corruptStoreGate = corruptStoreGate;
         this.interceptors = interceptors;
         this.executor = executor;
         this.guard = guard;
@@ -135,7 +139,9 @@ public final class Services {
                                 .map(ServerMethodDefinition::getMethodDescriptor)
                                 .toList(),
                         timed);
-        List<ServerInterceptor> gates = interceptors(calls, users, bounds, counter);
+        CorruptStoreGate corruptStoreGate = new CorruptStoreGate(replica, bounds.electionTimeout());
+        List<ServerInterceptor> gates =
+                interceptors(calls, users, bounds, corruptStoreGate, counter);
         return new Services(
                 bound.stream()
                         .map(service -> ServerInterceptors.intercept(service, gates))
@@ -143,7 +149,8 @@ public final class Services {
                 counter,
                 gates,
                 calls,
-                guard);
+                guard,
+                corruptStoreGate);
     }
 
     /** Returns the interceptors. A call passes through them from the last to the first. */
@@ -151,6 +158,7 @@ public final class Services {
             RequestExecutor calls,
             AuthSettings users,
             ServiceLimits bounds,
+            CorruptStoreGate corruptStoreGate,
             GrpcMetricsInterceptor counter) {
         Replica replica = calls.replica();
         return List.of(
@@ -161,6 +169,7 @@ public final class Services {
                         users.auth(), users.tokens(), users.certificates(), replica::read),
                 new AdminBarrier(replica),
                 new LearnerGate(calls),
+                corruptStoreGate,
                 new CatchUpGate(replica, bounds.electionTimeout()),
                 new RequireLeaderGate(replica, bounds.electionTimeout()),
                 new SessionInterceptor(),
@@ -171,6 +180,11 @@ public final class Services {
     /** Returns the metrics of all calls. */
     public GrpcMetricsInterceptor callCounter() {
         return callCounter;
+    }
+
+    /** See {@link CorruptStoreGate#abortOpenCalls}. */
+    public void abortCallsOnStore() {
+        corruptStoreGate.abortOpenCalls();
     }
 
     public ResponseMemory responseMemory() {

@@ -2,6 +2,8 @@ package io.jangada.server.member;
 
 import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
+import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
 import io.jangada.node.ClusterVersion;
@@ -28,6 +30,7 @@ import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.PeerReports;
 import io.jangada.server.console.Timeline;
 import io.jangada.server.datadir.ClusterBootstrap;
+import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.StoreDirectory;
@@ -74,6 +77,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -108,9 +112,12 @@ public final class MemberServer implements AutoCloseable {
     private final ClusterVersionLog versionLog;
     private final AttributePublisher publisher;
     private final StoreScrubber scrubber;
+    private final ConsistencyCheckRunner checks;
+    private final Services services;
     private final ClientFrontend frontend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile boolean ready;
 
     private MemberServer(
             ServerConfig config,
@@ -127,7 +134,8 @@ public final class MemberServer implements AutoCloseable {
             ClusterVersionLog versionLog,
             AttributePublisher publisher,
             StoreScrubber scrubber,
-            ClientFrontend frontend) {
+            ConsistencyCheckRunner checks,
+            ClientSide clients) {
         this.config = config;
         this.store = store;
         this.snapshotLost = snapshotLost;
@@ -142,8 +150,12 @@ public final class MemberServer implements AutoCloseable {
         this.versionLog = versionLog;
         this.publisher = publisher;
         this.scrubber = scrubber;
-        this.frontend = frontend;
+        this.checks = checks;
+        this.services = clients.services();
+        this.frontend = clients.frontend();
     }
+
+    private record ClientSide(Services services, ClientFrontend frontend) {}
 
     /**
      * Starts a member. It accepts client connections on return; {@link #awaitReady} waits until it
@@ -187,8 +199,27 @@ public final class MemberServer implements AutoCloseable {
                         database::store,
                         MemberHeap::inMemoryStoreHeapBytes);
         StoreEventLog events = events(quota, data.storage(), database, attributes);
+        CorruptAlarmFile alarmFile = new CorruptAlarmFile(config.dataDir());
+        ConsistencyChecker checker =
+                new ConsistencyChecker(
+                        data.bootstrap().memberId(),
+                        config.consistencyChecks(),
+                        alarmFile.read(),
+                        System.nanoTime());
+        Semaphore checkerWork = new Semaphore(0);
         ServerStateMachine machine =
-                machine(database, attributes, tokens, counters, watchDispatcher, events);
+                new ServerStateMachine(
+                        database,
+                        attributes,
+                        tokens,
+                        counters,
+                        checker,
+                        checkerWork::release,
+                        () -> {
+                            MemberHeap.growIfStoreIsLarge(database.store());
+                            watchDispatcher.onBatchApplied();
+                        },
+                        events);
         machine.beforeRestoreIntoMemory(
                 () -> MemberHeap.grow("it has received a snapshot of cluster version 1"));
         Timeline timeline = new Timeline(data.bootstrap().memberId(), InstantSource.system());
@@ -208,7 +239,16 @@ public final class MemberServer implements AutoCloseable {
         BiPredicate<ServerId, Long> connected = PeerTransports.connectedSince(transport);
         long clusterId = data.storage().identity().clusterId();
         Replica replica =
-                replica(config, quota, node, database, memberView, connected, counters, clusterId);
+                replica(
+                        config,
+                        quota,
+                        node,
+                        database,
+                        memberView,
+                        connected,
+                        counters,
+                        checker,
+                        clusterId);
         MemberChangeValidator rules =
                 new MemberChangeValidator(
                         memberView,
@@ -226,8 +266,8 @@ public final class MemberServer implements AutoCloseable {
         StoreScrubber scrubber =
                 new StoreScrubber(store, config.scrubInterval(), () -> hasOtherVoters(node), stop);
         try {
-            ClientFrontend frontend =
-                    frontend(
+            ClientSide clients =
+                    clientSide(
                             config,
                             replica,
                             reconfiguring,
@@ -246,22 +286,33 @@ public final class MemberServer implements AutoCloseable {
                                     walWriteLatency,
                                     attributes::name,
                                     database::auth));
-            return new MemberServer(
-                    config,
-                    store,
-                    data.storage().isLost(),
-                    node,
-                    replica,
-                    data.bootGuard(),
-                    health,
-                    watchDispatcher,
-                    leaseRenewals,
-                    tokens,
-                    new AutoCompaction(replica, config.compaction()),
-                    new ClusterVersionLog(node, attributes, config.maxClusterVersion()),
-                    new AttributePublisher(config, replica, attributes, quota),
-                    scrubber,
-                    frontend);
+            MemberServer member =
+                    new MemberServer(
+                            config,
+                            store,
+                            data.storage().isLost(),
+                            node,
+                            replica,
+                            data.bootGuard(),
+                            health,
+                            watchDispatcher,
+                            leaseRenewals,
+                            tokens,
+                            new AutoCompaction(replica, config.compaction()),
+                            new ClusterVersionLog(node, attributes, config.maxClusterVersion()),
+                            new AttributePublisher(config, replica, attributes, quota),
+                            scrubber,
+                            new ConsistencyCheckRunner(
+                                    checker,
+                                    checkerWork,
+                                    replica,
+                                    store,
+                                    alarmFile,
+                                    attributes::name,
+                                    stop),
+                            clients);
+            member.checks.start(member::onTrustChanged);
+            return member;
         } catch (StartupException refused) {
             watchDispatcher.close();
             leaseRenewals.close();
@@ -282,25 +333,6 @@ public final class MemberServer implements AutoCloseable {
                 quota::effectiveBytes,
                 storage.log().last(),
                 storage.hardState().currentTerm());
-    }
-
-    private static ServerStateMachine machine(
-            DurableDatabase database,
-            MemberAttributes attributes,
-            AuthTokens tokens,
-            ServerCounters counters,
-            WatchDispatcher watchDispatcher,
-            StoreEventLog events) {
-        return new ServerStateMachine(
-                database,
-                attributes,
-                tokens,
-                counters,
-                () -> {
-                    MemberHeap.growIfStoreIsLarge(database.store());
-                    watchDispatcher.onBatchApplied();
-                },
-                events);
     }
 
     private static Services.AuthSettings users(
@@ -334,6 +366,7 @@ public final class MemberServer implements AutoCloseable {
             MemberView memberView,
             BiPredicate<ServerId, Long> connected,
             ServerCounters counters,
+            ConsistencyChecker checker,
             long clusterId) {
         return new Replica(
                 node,
@@ -347,6 +380,7 @@ public final class MemberServer implements AutoCloseable {
                         config.maxClusterVersion()),
                 new TimeoutClassifier(() -> node.members().voters(), connected),
                 counters,
+                checker,
                 clusterId);
     }
 
@@ -402,7 +436,7 @@ public final class MemberServer implements AutoCloseable {
         return latency;
     }
 
-    private static ClientFrontend frontend(
+    private static ClientSide clientSide(
             ServerConfig config,
             Replica replica,
             MemberChangeExecutor reconfiguring,
@@ -452,12 +486,14 @@ public final class MemberServer implements AutoCloseable {
                                 new CertificateMetrics(config.security())::write,
                                 services.responseMemory()::write,
                                 services.callCounter()::write));
-        return ClientFrontend.start(
-                config,
+        return new ClientSide(
                 services,
-                admission,
-                new HealthEndpoints(replica, metrics).routes(),
-                consoleSources);
+                ClientFrontend.start(
+                        config,
+                        services,
+                        admission,
+                        new HealthEndpoints(replica, metrics).routes(),
+                        consoleSources));
     }
 
     /**
@@ -472,30 +508,46 @@ public final class MemberServer implements AutoCloseable {
     public boolean awaitReady(Consumer<String> progress) {
         long lastLogNanos = System.nanoTime();
         while (!closing.get()) {
-            if (tryLinearizableRead() && publisher.publish()) {
+            if (tryLinearizableRead()
+                    && publisher.publish()
+                    && replica.trust() == StoreTrust.TRUSTED) {
                 publisher.start();
                 versionLog.start();
                 scrubber.start();
                 tokens.markCaughtUp();
-                health.setServing(true);
+                ready = true;
+                updateHealth();
                 LOG.log(Level.INFO, "ready to serve client requests");
                 return true;
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
                 String message =
-                        NotReadyMessage.of(
-                                        replica.status(),
-                                        replica.stats(),
-                                        bootGuard,
-                                        replica.counters().snapshotLoad())
-                                + NotReadyMessage.describeRepairs(node.metrics());
+                        replica.hasCaughtUp() && replica.trust() != StoreTrust.TRUSTED
+                                ? NotReadyMessage.of(replica.trust())
+                                : NotReadyMessage.of(
+                                                replica.status(),
+                                                replica.stats(),
+                                                bootGuard,
+                                                replica.counters().snapshotLoad())
+                                        + NotReadyMessage.describeRepairs(node.metrics());
                 LOG.log(Level.INFO, message);
                 progress.accept(message);
             }
             LockSupport.parkNanos(READY_POLL_NANOS);
         }
         return false;
+    }
+
+    private void onTrustChanged() {
+        if (replica.trust() != StoreTrust.TRUSTED) {
+            services.abortCallsOnStore();
+        }
+        updateHealth();
+    }
+
+    private synchronized void updateHealth() {
+        health.setServing(ready && !closing.get() && replica.trust() == StoreTrust.TRUSTED);
     }
 
     private boolean tryLinearizableRead() {
@@ -555,13 +607,14 @@ public final class MemberServer implements AutoCloseable {
         if (closing.getAndSet(true)) {
             return;
         }
-        health.setServing(false);
+        updateHealth();
         transferLeadership();
         watchDispatcher.close();
         leaseRenewals.close();
         compaction.close();
         versionLog.close();
         scrubber.close();
+        checks.close();
         publisher.close();
         try (node) {
             frontend.close();

@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
@@ -32,6 +33,15 @@ final class NotReadyMessage {
     static String of(Status status, Stats stats, SnapshotLoadProgress load) {
         String loading = load.describe();
         return NOT_YET + (loading == null ? reason(status, stats) : loading);
+    }
+
+    /** For a member that has caught up, and does not trust its store. */
+    static String of(StoreTrust trust) {
+        return NOT_YET
+                + (trust == StoreTrust.UNCHECKED
+                        ? "the members are comparing their stores"
+                        : "the CORRUPT alarm is raised until a majority of the voters has the same"
+                                + " store as this member");
     }
 
     /** Returns what to append to the line while the member repairs its storage; else nothing. */

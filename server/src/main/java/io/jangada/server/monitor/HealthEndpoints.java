@@ -1,5 +1,6 @@
 package io.jangada.server.monitor;
 
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
@@ -27,10 +28,11 @@ public final class HealthEndpoints {
     private static final String LINEARIZABLE_READ = "linearizable_read";
     private static final String NON_LEARNER = "non_learner";
     private static final String SERIALIZABLE_READ = "serializable_read";
+    private static final String DATA_CORRUPTION = "data_corruption";
     private static final String READYZ = "readyz";
     private static final List<String> LIVENESS_CHECKS = List.of(SERIALIZABLE_READ);
     private static final List<String> READINESS_CHECKS =
-            List.of("data_corruption", SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER);
+            List.of(DATA_CORRUPTION, SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER);
 
     private final Replica replica;
     private final MemberMetrics metrics;
@@ -77,12 +79,16 @@ public final class HealthEndpoints {
      * With {@code serializable=true}, only the alarm counts.
      */
     private void health(HttpExchange exchange, RequestTarget target) {
-        if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
+        if (replica.isCorrupt() && !target.parameter("exclude").contains("CORRUPT")) {
+            respondHealth(exchange, "ALARM CORRUPT");
+        } else if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
             respondHealth(exchange, "ALARM NOSPACE");
         } else if (target.parameter("serializable").indexOf("true") == 0) {
             respondHealth(exchange, "");
         } else if (replica.leader() == null) {
             respondHealth(exchange, "RAFT NO LEADER");
+        } else if (replica.trust() == StoreTrust.UNCHECKED) {
+            respondHealth(exchange, "RANGE ERROR:" + EtcdError.BEHIND.text());
         } else {
             afterRead(readError ->
                     respondHealth(
@@ -159,12 +165,17 @@ public final class HealthEndpoints {
             case LINEARIZABLE_READ -> readError == null ? null : readError.text();
             // A member that is catching up is alive: restarting it would only set it back.
             case SERIALIZABLE_READ ->
-                    probe.equals(READYZ) && !replica.hasCaughtUp() ? EtcdError.BEHIND.text() : null;
+                    probe.equals(READYZ)
+                                    && (!replica.hasCaughtUp()
+                                            || replica.trust() == StoreTrust.UNCHECKED)
+                            ? EtcdError.BEHIND.text()
+                            : null;
+            case DATA_CORRUPTION -> replica.isCorrupt() ? "alarm activated: CORRUPT" : null;
             case NON_LEARNER ->
                     replica.memberView().isLearner(replica.self())
                             ? "not supported for learner"
                             : null;
-            default -> null; // The other checks cannot fail while this process responds.
+            default -> throw new IllegalArgumentException("there is no check named " + name);
         };
     }
 

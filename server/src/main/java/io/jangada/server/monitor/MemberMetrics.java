@@ -50,6 +50,10 @@ public final class MemberMetrics {
         writeStore(out);
         writeJangada(out);
         RepairMetrics.write(replica.nodeMetrics(), out);
+        out.gauge(
+                "jangada_corrupt_alarm",
+                "Whether this member has raised the CORRUPT alarm, and so serves no clients.",
+                replica.isCorrupt() ? 1 : 0);
         SessionMetrics.write(replica.sessionStats(), out);
         out.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",

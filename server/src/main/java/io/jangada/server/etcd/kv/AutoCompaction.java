@@ -58,7 +58,7 @@ public final class AutoCompaction implements AutoCloseable {
             long revision =
                     retention.nextCompactRevision(
                             System.nanoTime(), store.revision(), store.compactRevision());
-            if (revision > 0 && replica.isLeader()) {
+            if (revision > 0 && replica.isTrustedLeader()) {
                 replica.propose(
                         Caller.MEMBER,
                         new Compact(revision),

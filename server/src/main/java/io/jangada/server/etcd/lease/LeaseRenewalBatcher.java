@@ -124,7 +124,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     private final class ReplicaHost implements LeaseExpirer.LeaseHost {
         @Override
         public long leaderTerm() {
-            return replica.isLeader() ? replica.status().currentTerm() : 0;
+            // Clients may be unable to renew during an alarm, so no lease expires then.
+            return replica.isLeader() && !replica.isCorrupt() ? replica.status().currentTerm() : 0;
         }
 
         @Override

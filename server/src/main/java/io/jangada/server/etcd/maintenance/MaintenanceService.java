@@ -25,6 +25,7 @@ import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.internal.StatusVersions;
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
@@ -44,6 +45,7 @@ import io.jangada.server.etcd.state.Version;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
@@ -54,6 +56,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final BackupSender backups;
     private final BackupFormat backupFormat;
     private final StoreHasher hasher;
+    private final CorruptAlarms corruptAlarms;
 
     public MaintenanceService(RequestExecutor executor, Guard guard, BackupSettings settings) {
         this.guard = guard;
@@ -72,6 +75,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         BackupLog.of(replica));
         this.backupFormat = settings.format();
         this.hasher = new StoreHasher(replica::snapshot);
+        this.corruptAlarms = new CorruptAlarms(executor, guard);
     }
 
     /** Returns this service such that a Snapshot call can choose the backup's format. */
@@ -105,13 +109,17 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                                         .toFields());
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
-        } else if (!replica.hasCaughtUp()) {
+        } else if (!replica.hasCaughtUp() || replica.trust() == StoreTrust.UNCHECKED) {
             answer.addErrors(EtcdError.BEHIND.text());
         }
         if (replica.isFull()) {
             // The trailing space is part of etcd's text, which operators match in full.
             String self = Long.toUnsignedString(replica.self().value());
             answer.addErrors("memberID:" + self + " alarm:NOSPACE ");
+        }
+        for (ServerId member : replica.corruptMembers()) {
+            answer.addErrors(
+                    "memberID:" + Long.toUnsignedString(member.value()) + " alarm:CORRUPT ");
         }
         out.onNext(answer.build());
         out.onCompleted();
@@ -182,28 +190,30 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
         switch (request.getAction()) {
-            case GET -> {
-                boolean includesNoSpace = request.getAlarm() != AlarmType.CORRUPT;
-                executor.respondLinearizable(
-                        out,
-                        () ->
-                                alarms(
-                                        includesNoSpace && replica.isFull(),
-                                        replica.self().value(),
-                                        replica.store().revision()));
-            }
+            case GET -> executor.respondLinearizable(out, () -> listAlarms(request.getAlarm()));
             case DEACTIVATE -> disarm(request, out);
-            // Raising an alarm is not supported: NOSPACE follows from the store's actual size.
+            // Raising an alarm is not supported: both kinds follow from the store itself.
             case ACTIVATE, UNRECOGNIZED -> super.alarm(request, out);
         }
     }
 
+    private AlarmResponse listAlarms(AlarmType type) {
+        boolean full = type != AlarmType.CORRUPT && replica.isFull();
+        return alarms(full, replica.self().value(), replica.store().revision()).toBuilder()
+                .addAllAlarms(type == AlarmType.NOSPACE ? List.of() : corruptAlarms.list(0))
+                .build();
+    }
+
     /**
      * The log command clears NOSPACE unconditionally, so it is proposed only for a request that
-     * names that alarm. Any other request changes nothing and returns no alarm, as in etcd.
+     * names that alarm. A request that names no alarm changes nothing and returns none, as in etcd.
      */
     private void disarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
         long member = request.getMemberID();
+        if (request.getAlarm() == AlarmType.CORRUPT) {
+            corruptAlarms.disarm(member, out);
+            return;
+        }
         if (namesNoSpaceAlarm(request)) {
             boolean full = replica.isFull();
             long owner = member == 0 ? replica.self().value() : member;

@@ -32,7 +32,7 @@ public final class RequireLeaderGate implements ServerInterceptor {
     private static final int LEADERLESS_CHECKS_MAX = 3;
 
     /** The methods whose calls can last indefinitely. */
-    private static final Set<String> LONG_LIVED_METHODS =
+    static final Set<String> LONG_LIVED_METHODS =
             List.of(
                             WatchGrpc.getWatchMethod(),
                             LeaseGrpc.getLeaseKeepAliveMethod(),

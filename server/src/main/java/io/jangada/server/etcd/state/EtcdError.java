@@ -90,6 +90,7 @@ public enum EtcdError {
                     + " memory"),
     NOT_FOR_LEARNERS(Status.Code.FAILED_PRECONDITION, "rpc not supported for learner"),
     UNHEALTHY(Status.Code.UNAVAILABLE, "unhealthy cluster"),
+    CORRUPT(Status.Code.DATA_LOSS, "corrupt cluster"),
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     /** Not in etcd, which lets the client wait. etcd's clients retry a read on another member. */
     BEHIND(Status.Code.UNAVAILABLE, "this member is behind, nothing was done"),

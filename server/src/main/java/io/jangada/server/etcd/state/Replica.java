@@ -1,6 +1,8 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.Commands;
+import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -64,6 +67,7 @@ public final class Replica {
     private final ReplicaSettings settings;
     private final TimeoutClassifier timeoutClassifier;
     private final ServerCounters counters;
+    private final ConsistencyChecker checker;
     private final ServerId self;
     private final long clusterId;
 
@@ -91,7 +95,9 @@ public final class Replica {
             ReplicaSettings settings,
             TimeoutClassifier timeoutClassifier,
             ServerCounters counters,
+            ConsistencyChecker checker,
             long clusterId) {
+        this.checker = checker;
         this.node = node;
         this.store = store;
         this.memberView = memberView;
@@ -201,6 +207,28 @@ public final class Replica {
     /** Whether the store has everything that was acknowledged before this member started. */
     public boolean hasCaughtUp() {
         return node.hasCaughtUp();
+    }
+
+    /** The member serves clients only while this is {@link StoreTrust#TRUSTED}. */
+    public StoreTrust trust() {
+        return checker.trust();
+    }
+
+    /** Whether this member has raised its CORRUPT alarm. */
+    public boolean isCorrupt() {
+        return corruptMembers().contains(self);
+    }
+
+    /** See {@link ConsistencyChecker#alarms}. */
+    public SortedSet<ServerId> corruptMembers() {
+        return checker.alarms();
+    }
+
+    /**
+     * Whether this member leads and trusts its store, so that it may propose what follows from it.
+     */
+    public boolean isTrustedLeader() {
+        return isLeader() && trust() == StoreTrust.TRUSTED;
     }
 
     /**

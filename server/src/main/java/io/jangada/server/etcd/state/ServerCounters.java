@@ -1,11 +1,13 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.database.consistency.CheckVerdict;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +37,7 @@ public final class ServerCounters {
     private final LongAdder failedReadIndexes = new LongAdder();
     private final LongAdder healthy = new LongAdder();
     private final LongAdder unhealthy = new LongAdder();
+    private final ConcurrentHashMap<CheckVerdict, Long> verdicts = new ConcurrentHashMap<>();
 
     /**
      * Apply durations of successful commands by operation. The next map has those of rejected
@@ -139,6 +142,7 @@ public final class ServerCounters {
         writeDurations(name, failureDurations, "false", out);
         writeStoreMetrics(out);
         writeHealthChecks(out);
+        writeConsistencyChecks(out);
         out.counter(
                 "etcd_debugging_lease_granted_total",
                 "The total number of granted leases.",
@@ -151,6 +155,22 @@ public final class ServerCounters {
                 "etcd_debugging_lease_renewed_total",
                 "The number of renewed leases seen by the leader.",
                 leasesRenewed.sum());
+    }
+
+    public void recordConsistencyCheck(CheckVerdict verdict) {
+        verdicts.merge(verdict, 1L, Long::sum);
+    }
+
+    private void writeConsistencyChecks(PrometheusWriter out) {
+        String name = "jangada_consistency_checks_total";
+        out.beginCounter(
+                name,
+                "Total number of consistency checks of this member's store, by their verdict.");
+        for (CheckVerdict verdict : CheckVerdict.values()) {
+            String label =
+                    PrometheusWriter.labels("verdict", verdict.name().toLowerCase(Locale.ROOT));
+            out.sample(name, label, verdicts.getOrDefault(verdict, 0L).longValue());
+        }
     }
 
     private void writeServerMetrics(PrometheusWriter out) {

@@ -4,6 +4,7 @@ import io.jangada.database.Commands;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
+import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
@@ -31,6 +32,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final MemberAttributes attributes;
     private final AuthTokens tokens;
     private final ServerCounters counters;
+    private final ConsistencyChecker checker;
+    private final Runnable onCheckerWork;
     private final Runnable onBatchApplied;
     private final ApplyListener listener;
     private volatile Runnable beforeRestoreIntoMemory = () -> {};
@@ -64,6 +67,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     /**
      * @param database a database that is already open
+     * @param onCheckerWork runs after {@code checker} has been given a command or a restore
      * @param onBatchApplied runs after each batch of commands is visible in the store, and after
      *     the store has moved to disk
      */
@@ -72,18 +76,12 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
-            Runnable onBatchApplied) {
-        this(database, attributes, tokens, counters, onBatchApplied, new ApplyListener() {});
-    }
-
-    /** Creates a state machine that reports what it applies to {@code listener}. */
-    public ServerStateMachine(
-            DurableDatabase database,
-            MemberAttributes attributes,
-            AuthTokens tokens,
-            ServerCounters counters,
+            ConsistencyChecker checker,
+            Runnable onCheckerWork,
             Runnable onBatchApplied,
             ApplyListener listener) {
+        this.checker = checker;
+        this.onCheckerWork = onCheckerWork;
         this.listener = listener;
         this.database = database;
         this.attributes = attributes;
@@ -186,6 +184,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         } else if (PublishAttributes.matches(command)) {
             publish(index, PublishAttributes.decode(command));
             counters.recordApply("ClusterMemberAttrSet", true, System.nanoTime() - startNanos);
+        } else if (ConsistencyChecker.matches(command)) {
+            checker.apply(index, command, database::snapshot);
+            onCheckerWork.run();
         } else if (RejectedRequest.matches(command)) {
             return RejectedRequest.decode(command);
         } else {
@@ -266,7 +267,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     @Override
-    public Image snapshotForFollower() {
+    public @Nullable Image snapshotForFollower() {
+        if (checker.hasAlarm()) {
+            return null;
+        }
         snapshotListener.snapshotExported(database.store().revision());
         return Image.withHeader(attributes.encode(), database.snapshotForFollower());
     }
@@ -341,6 +345,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             @Override
             public void end() {
                 whole.end();
+                checker.restored();
+                onCheckerWork.run();
                 counters.snapshotLoad().end();
                 database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
                 tokens.dropInvalidated();

@@ -69,7 +69,7 @@ function maintenance(state) {
   const alarms = activeAlarms(state);
   const history = store.compactRevision === '0' ? 'Never compacted' : `Compacted to revision ${formatInteger(store.compactRevision)}`;
   const rows = [
-    ['Alarms', userText(alarms.join('; ') || 'None active'), alarms.length > 0 ? actionButton(state, 'Disarm', disarm) : nothing],
+    ['Alarms', userText(alarms.join('; ') || 'None active'), alarms.some((alarm) => alarm.startsWith('NOSPACE')) ? actionButton(state, 'Disarm', disarm) : nothing],
     ['Storage', storageHealth(state), nothing],
     ['History', history, actionButton(state, 'Compact', () => compact(state))],
     ['Backup', `The store holds ${formatBytes(Number(store.bytes))}`, actionButton(state, 'Download backup', () => downloadBackup(state))],

@@ -1,0 +1,77 @@
+package io.jangada.server.config;
+
+import io.jangada.database.consistency.CheckPolicy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/** Reads etcd's flags for its corruption checks, in the spellings of etcd 3.5 and 3.6. */
+final class ConsistencyCheckFlags {
+    private static final String INITIAL_GATE = "InitialCorruptCheck";
+    private static final String COMPACTION_GATE = "CompactHashCheck";
+
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+    private static final Duration INTERVAL_MAX = Duration.ofDays(365);
+    private static final int ELECTION_TIMEOUTS_TO_WAIT = 10;
+    private static final long BYTES_PER_SECOND = 32 << 20;
+
+    private final Flags flags;
+    private final List<String> warnings;
+    private boolean atStart;
+    private boolean afterCompaction;
+
+    private ConsistencyCheckFlags(Flags flags, List<String> warnings) throws StartupException {
+        this.flags = flags;
+        this.warnings = warnings;
+        this.atStart = flags.isEnabled("initial-corrupt-check");
+        this.afterCompaction = flags.isEnabled("compact-hash-check-enabled");
+    }
+
+    static CheckPolicy read(Flags flags, int electionMillis, List<String> warnings)
+            throws StartupException {
+        ConsistencyCheckFlags read = new ConsistencyCheckFlags(flags, warnings);
+        flags.list("feature-gates").forEach(read::readGate);
+        Duration compactionInterval = read.interval("compact-hash-check-time", "1m");
+        return new CheckPolicy(
+                read.interval("corrupt-check-time", "1h"),
+                read.afterCompaction ? compactionInterval : Duration.ZERO,
+                read.atStart,
+                Duration.ofMillis((long) ELECTION_TIMEOUTS_TO_WAIT * electionMillis),
+                BYTES_PER_SECOND);
+    }
+
+    /** A gate that is not understood only warns, because release 0.4.0 starts with any. */
+    private void readGate(String gate) {
+        String[] parts = gate.split("=", 2);
+        String name = parts[0].strip();
+        String value = parts.length < 2 ? "" : parts[1].strip().toLowerCase(Locale.ROOT);
+        boolean on = List.of("true", "t", "1").contains(value);
+        if (!name.equals(INITIAL_GATE) && !name.equals(COMPACTION_GATE)) {
+            warnings.add("--feature-gates: " + name + " is accepted and has no effect");
+        } else if (!on && !List.of("false", "f", "0").contains(value)) {
+            warnings.add(
+                    "--feature-gates: \"%s\" has no effect; write %s=true or %s=false"
+                            .formatted(gate, name, name));
+        } else if (name.equals(INITIAL_GATE)) {
+            atStart = on;
+        } else {
+            afterCompaction = on;
+        }
+    }
+
+    /** Returns zero if the check is off. */
+    private Duration interval(String name, String fallback) throws StartupException {
+        String text = flags.text(name, fallback);
+        Duration interval = NumericFlags.parseDuration(name, text);
+        if (!interval.isPositive()) {
+            return Duration.ZERO;
+        }
+        long millis =
+                Math.clamp(interval.toMillis(), INTERVAL_MIN.toMillis(), INTERVAL_MAX.toMillis());
+        if (millis != interval.toMillis()) {
+            warnings.add("--%s %s is out of range; using %dms".formatted(name, text, millis));
+        }
+        return Duration.ofMillis(millis);
+    }
+}

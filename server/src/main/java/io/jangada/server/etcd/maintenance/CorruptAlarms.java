@@ -1,0 +1,91 @@
+package io.jangada.server.etcd.maintenance;
+
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.AlarmMember;
+import io.jangada.api.etcdserverpb.AlarmResponse;
+import io.jangada.api.etcdserverpb.AlarmType;
+import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.auth.Caller;
+import io.jangada.kv.auth.Guard;
+import io.jangada.node.Outcome;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
+import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.Replica;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Lists and disarms the members' CORRUPT alarms. */
+final class CorruptAlarms {
+    private final RequestExecutor executor;
+    private final Replica replica;
+    private final Guard guard;
+
+    CorruptAlarms(RequestExecutor executor, Guard guard) {
+        this.executor = executor;
+        this.replica = executor.replica();
+        this.guard = guard;
+    }
+
+    /** Returns the known alarm of {@code member}, or those of all members for 0. */
+    List<AlarmMember> list(long member) {
+        return replica.corruptMembers().stream()
+                .filter(id -> member == 0 || member == id.value())
+                .map(id ->
+                        AlarmMember.newBuilder()
+                                .setMemberID(id.value())
+                                .setAlarm(AlarmType.CORRUPT)
+                                .build())
+                .toList();
+    }
+
+    /** Responds with the alarms that it has cleared. */
+    void disarm(long member, StreamObserver<AlarmResponse> out) {
+        Caller caller = AuthenticationInterceptor.caller(CallContext.current());
+        Executor loop = CallContext.current().eventLoop();
+        replica.read(read ->
+                loop.execute(() -> {
+                    Refusal denied = guard.checkRoot(caller);
+                    if (read instanceof ReadOutcome.Refused(Reason reason)) {
+                        out.onError(EtcdError.of(reason).exception());
+                    } else if (denied != null) {
+                        out.onError(EtcdError.of(denied).exception());
+                    } else {
+                        propose(member, loop, out);
+                    }
+                }));
+    }
+
+    private void propose(long member, Executor loop, StreamObserver<AlarmResponse> out) {
+        List<AlarmMember> cleared = list(member);
+        if (cleared.isEmpty() || replica.clusterVersion() < ConsistencyChecker.CLUSTER_VERSION) {
+            respond(List.of(), out);
+            return;
+        }
+        replica.proposeEncoded(
+                ConsistencyChecker.disarmCommand(member),
+                outcome ->
+                        loop.execute(() -> {
+                            switch (outcome) {
+                                case Outcome.Applied<Result> _ -> respond(cleared, out);
+                                case Outcome.Refused<Result>(Reason reason) ->
+                                        out.onError(EtcdError.of(reason).exception());
+                            }
+                        }));
+    }
+
+    private void respond(List<AlarmMember> alarms, StreamObserver<AlarmResponse> out) {
+        out.onNext(
+                AlarmResponse.newBuilder()
+                        .setHeader(executor.header(replica.store().revision()))
+                        .addAllAlarms(alarms)
+                        .build());
+        out.onCompleted();
+    }
+}
