@@ -1,11 +1,13 @@
 package io.jangada.sim;
 
+import io.jangada.sim.load.ConsistencyCase;
 import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.DurableCase;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Judges whether seeds that violated no invariant covered enough to count as evidence. */
 final class CoverageChecks {
@@ -66,13 +68,21 @@ final class CoverageChecks {
     static int checkDurableCoverage(
             SeedStatistics statistics, Family family, WorkloadKind workload) {
         List<String> all = workload.durableCases().stream().map(DurableCase::label).toList();
-        if (all.isEmpty()) {
-            return 0;
-        }
+        return all.isEmpty() ? 0 : checkCases(statistics, family, "durable", all);
+    }
+
+    /** Like {@link #checkDatabaseCoverage}, for the consistency workload. */
+    static int checkConsistencyCoverage(SeedStatistics statistics, Family family) {
+        List<String> all = Stream.of(ConsistencyCase.values()).map(ConsistencyCase::label).toList();
+        return checkCases(statistics, family, "consistency", all);
+    }
+
+    private static int checkCases(
+            SeedStatistics statistics, Family family, String kind, List<String> all) {
         List<String> unreached = statistics.unreached(all);
         print(
-                "durable cases reached: %d of %d"
-                        .formatted(all.size() - unreached.size(), all.size()));
+                "%s cases reached: %d of %d"
+                        .formatted(kind, all.size() - unreached.size(), all.size()));
         if (family == Family.MIX
                 && statistics.runs() >= SEEDS_TO_REACH_DURABLE_CASES
                 && !unreached.isEmpty()) {

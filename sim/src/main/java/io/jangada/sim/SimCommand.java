@@ -117,9 +117,10 @@ final class SimCommand implements Callable<Integer> {
                         + " writes in sessions), durable (sessions on a state machine that keeps"
                         + " its state on disk), durable-database or durable-sessions (database or"
                         + " sessions with the store on a storage engine), shortcuts (key-value with"
-                        + " fast failover and fewer messages), or repair (key-value while the logs"
-                        + " of all members are damaged). By default each seed of the mix runs the"
-                        + " first two, and the other families run key-value.")
+                        + " fast failover and fewer messages), repair (key-value while the logs of"
+                        + " all members are damaged), or consistency (members compare their stores,"
+                        + " some of which diverge). By default each seed of the mix runs the first"
+                        + " two, and the other families run key-value.")
     @Nullable String workload;
 
     @Option(
@@ -339,6 +340,9 @@ final class SimCommand implements Callable<Integer> {
             exit =
                     CoverageChecks.checkDurableCoverage(
                             aggregator.statistics(), chosen, workloads(chosen).getFirst());
+        }
+        if (exit == 0 && workloads(chosen).contains(WorkloadKind.CONSISTENCY)) {
+            exit = CoverageChecks.checkConsistencyCoverage(aggregator.statistics(), chosen);
         }
         if (write && exit == 0) {
             Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();

@@ -10,6 +10,7 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,13 @@ final class EngineDatabase implements DurableStateMachine<Result> {
     interface Checker extends StateMachine<Result> {
         default void onOpened(long index) {}
 
+        default void onStarted(HostProcess<Result> process) {}
+
         default void onRestoreStarted() {}
+
+        default void onRestoreEnded() {}
+
+        default void onClusterVersionRaised(int version) {}
 
         /** Called when the store was replaced between two batches of commands. */
         default void onStoreReplaced() {}
@@ -96,7 +103,19 @@ final class EngineDatabase implements DurableStateMachine<Result> {
     @Override
     public Loader restorer(int clusterVersion) {
         checker.onRestoreStarted();
-        return database.restorer(clusterVersion);
+        Loader restorer = database.restorer(clusterVersion);
+        return new Loader() {
+            @Override
+            public void take(Bytes piece) {
+                restorer.take(piece);
+            }
+
+            @Override
+            public void end() {
+                restorer.end();
+                checker.onRestoreEnded();
+            }
+        };
     }
 
     @Override
@@ -107,6 +126,7 @@ final class EngineDatabase implements DurableStateMachine<Result> {
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
+        checker.onClusterVersionRaised(version);
     }
 
     @Override

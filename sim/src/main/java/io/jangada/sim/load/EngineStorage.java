@@ -10,10 +10,12 @@ import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.world.HostProcess;
 import io.jangada.sim.world.MachineStorage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -24,10 +26,19 @@ final class EngineStorage implements MachineStorage<Result> {
     private final Host host;
     private final Choice choice;
     private final Function<DurableDatabase, EngineDatabase.Checker> checkers;
+    private final boolean discardsOwnState;
     private final MemoryEngineDirectory directory = new MemoryEngineDirectory();
     private EngineDatabase.@Nullable Checker running;
 
     EngineStorage(Host host, Function<DurableDatabase, EngineDatabase.Checker> checkers) {
+        this(host, checkers, false);
+    }
+
+    EngineStorage(
+            Host host,
+            Function<DurableDatabase, EngineDatabase.Checker> checkers,
+            boolean discardsOwnState) {
+        this.discardsOwnState = discardsOwnState;
         this.host = host;
         this.choice = host.choice();
         this.checkers = checkers;
@@ -47,6 +58,16 @@ final class EngineStorage implements MachineStorage<Result> {
                         (int) choice.spread(64, 16 << 10));
         running = checkers.apply(database);
         return new EngineDatabase(database, running, choice);
+    }
+
+    @Override
+    public void onStarted(HostProcess<Result> process) {
+        Objects.requireNonNull(running, "the member started without a machine").onStarted(process);
+    }
+
+    @Override
+    public boolean discardsOwnState() {
+        return discardsOwnState;
     }
 
     @Override

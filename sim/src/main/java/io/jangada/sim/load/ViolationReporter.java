@@ -45,6 +45,10 @@ final class ViolationReporter {
         }
     }
 
+    void count(ConsistencyCase reached) {
+        send(run -> run.count(reached.label()));
+    }
+
     void count(DatabaseCase reached) {
         send(run -> run.count(reached.label()));
     }

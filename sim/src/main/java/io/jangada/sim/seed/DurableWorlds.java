@@ -2,6 +2,7 @@ package io.jangada.sim.seed;
 
 import io.jangada.kv.Result;
 import io.jangada.node.storage.Limits;
+import io.jangada.sim.load.ConsistencyLoad;
 import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.load.SessionLoad;
@@ -35,6 +36,12 @@ final class DurableWorlds {
                 SessionLoad.durableDatabaseWorld(
                         scene.seed(), setup(scene), scene.troubles(), sessionClients(scene)),
                 scene.seed() % 2 == 0);
+    }
+
+    static World<Result> consistency(Scene scene) {
+        return raised(
+                ConsistencyLoad.world(scene.seed(), setup(scene), scene.troubles()),
+                scene.seed() % 3 == 0);
     }
 
     /** One client of each kind. They retry so often that more would only make the run slow. */

@@ -40,7 +40,12 @@ public enum WorkloadKind {
      * {@link #KEY_VALUE} while all logs are damaged, with shortcuts if the seed is even; see {@link
      * World#withLogDamage}.
      */
-    REPAIR;
+    REPAIR,
+    /**
+     * {@link io.jangada.sim.load.ConsistencyLoad}, during a rolling upgrade if the seed is a
+     * multiple of 3.
+     */
+    CONSISTENCY;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
@@ -56,6 +61,7 @@ public enum WorkloadKind {
             case DURABLE -> DurableWorlds.model(scene);
             case DURABLE_DATABASE -> DurableWorlds.database(scene);
             case DURABLE_SESSIONS -> DurableWorlds.sessions(scene);
+            case CONSISTENCY -> DurableWorlds.consistency(scene);
             case DATABASE ->
                     new World<>(
                             scene.seed(),
@@ -78,10 +84,17 @@ public enum WorkloadKind {
                 : world.withLatestClusterVersion();
     }
 
-    /** The cases that enough seeds of this workload must reach; none unless it is durable. */
+    /** The cases that enough seeds of this workload must reach; none unless it tests durability. */
     public Set<DurableCase> durableCases() {
         return switch (this) {
-            case KEY_VALUE, DATABASE, ROLLING_UPGRADE, DISK_ROLLBACK, SESSIONS, SHORTCUTS, REPAIR ->
+            case KEY_VALUE,
+                    DATABASE,
+                    ROLLING_UPGRADE,
+                    DISK_ROLLBACK,
+                    SESSIONS,
+                    SHORTCUTS,
+                    REPAIR,
+                    CONSISTENCY ->
                     EnumSet.noneOf(DurableCase.class);
             case DURABLE ->
                     EnumSet.range(
@@ -108,7 +121,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, shortcuts or repair"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, shortcuts, repair or consistency"
                                         .formatted(word)));
     }
 

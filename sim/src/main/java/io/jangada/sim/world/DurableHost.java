@@ -1,6 +1,7 @@
 package io.jangada.sim.world;
 
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Member;
 import io.jangada.sim.chance.Choice;
 
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,14 @@ final class DurableHost<R> implements MachineStorage.Host {
 
     MonitoredStateMachine<R> machine() {
         return Objects.requireNonNull(machine, "recovery did not open the state machine");
+    }
+
+    void onStarted(Member<R> member) {
+        storage.onStarted(new HostProcess<>(world, host, this, member));
+    }
+
+    boolean discardsOwnState() {
+        return storage.discardsOwnState();
     }
 
     void scheduleFlush() {

@@ -44,7 +44,7 @@ final class DurableMachines<R> {
     void begin() {
         hosts.forEach(DurableHost::scheduleFlush);
         repeat(4 * SECOND, this::requestSnapshot);
-        if (choice.happens(0.6)) {
+        if (choice.happens(0.6) && hosts.stream().noneMatch(DurableHost::discardsOwnState)) {
             repeat(30 * SECOND, this::loseState);
         }
     }

@@ -7,10 +7,13 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The last phase of a run, which checks liveness (L1). All faults stop and a majority is restarted;
@@ -26,10 +29,15 @@ final class HealingPhase<R> {
 
     private final World<R> world;
     private final Choice choice;
+    private @Nullable HealingGoal goal;
 
     HealingPhase(World<R> world, Choice choice) {
         this.world = world;
         this.choice = choice;
+    }
+
+    void setGoal(HealingGoal goal) {
+        this.goal = goal;
     }
 
     void run() {
@@ -63,6 +71,7 @@ final class HealingPhase<R> {
             world.workload().stop();
             boolean converged =
                     await("every client has its response", world.workload()::isIdle)
+                            && awaitGoal(healthy)
                             && await(
                                     "all members have converged under one leader",
                                     () ->
@@ -91,6 +100,19 @@ final class HealingPhase<R> {
                                         host == null || host.check().lastCommand() > committed));
     }
 
+    private boolean awaitGoal(List<SimHost<R>> healthy) {
+        HealingGoal awaited = goal;
+        if (awaited == null) {
+            return true;
+        }
+        boolean reached =
+                awaitNothingMissing(awaited.invariant(), () -> awaited.missing(members(healthy)));
+        if (reached) {
+            awaited.onReached();
+        }
+        return reached;
+    }
+
     /** Waits until each member has scrubbed its whole log once more, and knows of no damage. */
     private boolean awaitRepairs(List<SimHost<R>> healthy) {
         if (!world.damagesLogs()) {
@@ -102,7 +124,7 @@ final class HealingPhase<R> {
                 continue;
             }
             NodeMetrics metrics = member.metrics();
-            long passes = metrics.scrubPasses() + 2; // A pass may be under way.
+            long passes = metrics.scrubPasses() + 2; // A pass may be in progress.
             if (!await(
                     host.id + " has repaired every damaged entry",
                     () ->
@@ -187,7 +209,7 @@ final class HealingPhase<R> {
         while (!world.setup().changes()
                 && !world.replacesDisks()
                 && !world.damagesLogs()
-                && starting.stream().noneMatch(this::isRebuilding)
+                && starting.stream().noneMatch(this::mayLackState)
                 && starting.size() > majority
                 && choice.happens(0.5)) {
             starting.remove(choice.below(starting.size()));
@@ -198,9 +220,9 @@ final class HealingPhase<R> {
     /**
      * A member that has lost its machine's state may not vote, so it needs a majority of others.
      */
-    private boolean isRebuilding(SimHost<R> host) {
+    private boolean mayLackState(SimHost<R> host) {
         DurableHost<R> durable = world.durableHost(host);
-        return durable != null && durable.check().isRebuilding();
+        return durable != null && (durable.check().isRebuilding() || durable.discardsOwnState());
     }
 
     /**
@@ -244,13 +266,17 @@ final class HealingPhase<R> {
      * violation too, unless it is excused.
      */
     private boolean await(String what, BooleanSupplier condition) {
+        return awaitNothingMissing("L1", () -> condition.getAsBoolean() ? null : what);
+    }
+
+    private boolean awaitNothingMissing(String invariant, Supplier<@Nullable String> missing) {
         long step = world.setup().core().heartbeat();
         long longest = 2 * world.setup().core().electionTimeoutMin();
         long end =
                 world.eventQueue().now() + ELECTION_TIMEOUTS_MAX * longest + CLIENT_ALLOWANCE_NANOS;
-        while (!condition.getAsBoolean()) {
+        for (String what = missing.get(); what != null; what = missing.get()) {
             if (world.eventQueue().now() >= end) {
-                reportTimeout(what);
+                reportTimeout(invariant, what);
                 return false;
             }
             if (!world.runUntil(world.eventQueue().now() + step)) {
@@ -260,12 +286,12 @@ final class HealingPhase<R> {
         return true;
     }
 
-    private void reportTimeout(String what) {
+    private void reportTimeout(String invariant, String what) {
         boolean corrupted = world.hosts().stream().anyMatch(host -> host.corrupted);
         if (canMajorityVote() || !corrupted) {
             world.oracle()
                     .report(
-                            "L1",
+                            invariant,
                             "after all faults stopped, the run timed out waiting until " + what);
         } else {
             world.coverage().count(MinimumActivity.EXCUSED);

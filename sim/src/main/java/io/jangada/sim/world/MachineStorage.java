@@ -30,6 +30,17 @@ public interface MachineStorage<R> {
     /** Returns the state machine of a new process, which is not opened yet. */
     DurableStateMachine<R> newMachine();
 
+    /** Called when the member has started on the last {@link #newMachine}, before it runs. */
+    default void onStarted(HostProcess<R> process) {}
+
+    /**
+     * Whether the workload may call {@link HostProcess#restartWithoutState}. The simulator then
+     * discards no state itself, and keeps no host down in the healing phase.
+     */
+    default boolean discardsOwnState() {
+        return false;
+    }
+
     /** Completes the flushes that were requested, and may flush more. */
     void completeFlushes();
 

@@ -308,7 +308,7 @@ final class SimHost<R> {
     }
 
     /** Schedules an action by this host's clock. It is dropped if the process ends first. */
-    private void after(long nanos, Runnable what) {
+    void after(long nanos, Runnable what) {
         int scheduledGeneration = generation;
         world.eventQueue()
                 .after(

@@ -274,6 +274,15 @@ public final class World<R> {
     }
 
     /**
+     * Makes the healing phase wait for {@code goal} too, and returns this object. Internal to
+     * Jangada: not part of the simulator's API for embedders.
+     */
+    public World<R> withHealingGoal(HealingGoal goal) {
+        healing.setGoal(goal);
+        return this;
+    }
+
+    /**
      * Runs the simulation on the calling thread, to the end or to the first violation. Call it
      * once.
      */
@@ -577,6 +586,9 @@ public final class World<R> {
         }
         if (sessions != null) {
             sessions.onStart(host, member, machine);
+        }
+        if (durableMachines != null) {
+            durableMachines.of(host).onStarted(member);
         }
     }
 

@@ -1,0 +1,45 @@
+package io.jangada.sim.load;
+
+import java.util.Locale;
+
+/**
+ * The situations that a run of {@link ConsistencyLoad} counts in its coverage.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public enum ConsistencyCase {
+    COMMAND_SKIPPED,
+    COMMAND_CHANGED,
+    CHECKED_BEFORE_ANY_DIVERGENCE,
+    HASHED_ON_HEAP,
+    AGREED,
+    INCONCLUSIVE,
+    OUTVOTED,
+    OUTVOTED_AS_LEARNER,
+    OUTVOTED_AT_START,
+    DISPUTED,
+    DISPUTED_BY_TWO_VOTERS,
+    DISPUTED_IN_EVEN_SPLIT,
+    DISPUTED_WITH_THREE_STATES,
+    VERDICT_IN_JOINT_CONFIGURATION,
+    START_CHECK_SKIPPED,
+    REBUILD_POSTPONED,
+    REBUILT,
+    STARTED_WITH_ALARM,
+    RESTORED_WITH_ALARM,
+    RESTORED_DURING_HASH,
+    OLDER_CHECK_REPLAYED,
+    OLDER_DISARM_REPLAYED,
+    ALARM_CLEARED_BY_CHECK,
+    ALARM_CLEARED_BY_DISARM,
+    ENDED_IN_AGREEMENT,
+    ENDED_WITHOUT_MAJORITY;
+
+    private final String label =
+            "consistency: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
+
+    /** Returns the name of the coverage counter. */
+    public String label() {
+        return label;
+    }
+}

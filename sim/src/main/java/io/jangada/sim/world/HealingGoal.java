@@ -1,0 +1,27 @@
+package io.jangada.sim.world;
+
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * A workload's own liveness condition, which the healing phase awaits once the clients are idle.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public interface HealingGoal {
+    /** The id under which a timeout is reported. */
+    String invariant();
+
+    /**
+     * Returns what is still missing, as a clause that follows "waiting until", or null.
+     *
+     * @param participants the members that must take part in the healing phase
+     */
+    @Nullable String missing(List<ServerId> participants);
+
+    /** Called once, when nothing is missing any more. */
+    void onReached();
+}
