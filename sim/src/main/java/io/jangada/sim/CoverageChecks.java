@@ -73,7 +73,11 @@ final class CoverageChecks {
 
     /** Like {@link #checkDatabaseCoverage}, for the consistency workload. */
     static int checkConsistencyCoverage(SeedStatistics statistics, Family family) {
-        List<String> all = Stream.of(ConsistencyCase.values()).map(ConsistencyCase::label).toList();
+        List<String> all =
+                Stream.of(ConsistencyCase.values())
+                        .filter(ConsistencyCase::isCommon)
+                        .map(ConsistencyCase::label)
+                        .toList();
         return checkCases(statistics, family, "consistency", all);
     }
 

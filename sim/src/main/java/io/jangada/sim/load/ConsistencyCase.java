@@ -25,6 +25,8 @@ public enum ConsistencyCase {
     START_CHECK_SKIPPED,
     REBUILD_POSTPONED,
     REBUILT,
+    REBUILD_REPEATS_OWN_LOG,
+    OUTVOTED_BY_SOLE_VOTER,
     STARTED_WITH_ALARM,
     RESTORED_WITH_ALARM,
     RESTORED_DURING_HASH,
@@ -37,6 +39,15 @@ public enum ConsistencyCase {
 
     private final String label =
             "consistency: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
+
+    /** Whether 200 seeds of the mix are enough to reach this case. */
+    public boolean isCommon() {
+        return switch (this) {
+            case VERDICT_IN_JOINT_CONFIGURATION, RESTORED_DURING_HASH, REBUILD_REPEATS_OWN_LOG ->
+                    false;
+            default -> true;
+        };
+    }
 
     /** Returns the name of the coverage counter. */
     public String label() {

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -47,7 +48,10 @@ final class ConsistencyGoal implements HealingGoal {
             if (replica.host().isLeader()) {
                 configuration = replica.host().members();
             }
-            groups.put(id, census.add(id, replica.contents()));
+            StoreCensus.Group group = census.add(id, replica.contents());
+            if (!replica.host().isExcusedFromRebuild()) {
+                groups.put(id, group);
+            }
         }
         if (configuration == null) {
             return "a member leads";
@@ -60,7 +64,7 @@ final class ConsistencyGoal implements HealingGoal {
                 return "%s has the majority's store; it is %s, and the groups with equal stores are %s"
                         .formatted(host.id(), host.checker().trust(), census);
             }
-            if (hasMajority && !isClear(host, participants)) {
+            if (hasMajority && !isClear(host, groups.keySet())) {
                 return "%s knows of no alarm; it is %s, with the alarms %s"
                         .formatted(host.id(), host.checker().trust(), host.checker().alarms());
             }
@@ -74,10 +78,10 @@ final class ConsistencyGoal implements HealingGoal {
         return null;
     }
 
-    private static boolean isClear(ConsistencyHost host, List<ServerId> participants) {
+    private static boolean isClear(ConsistencyHost host, Set<ServerId> judged) {
         return host.checker().trust() == StoreTrust.TRUSTED
                 && !host.hasSavedAlarm()
-                && Collections.disjoint(host.checker().alarms(), participants);
+                && Collections.disjoint(host.checker().alarms(), judged);
     }
 
     private static boolean hasAlarm(ConsistencyHost host) {

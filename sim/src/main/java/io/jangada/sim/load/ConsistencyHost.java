@@ -6,6 +6,7 @@ import io.jangada.database.consistency.CheckHost;
 import io.jangada.database.consistency.CheckPolicy;
 import io.jangada.database.consistency.CheckResult;
 import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Result;
 import io.jangada.node.ReadMode;
 import io.jangada.raft.Bytes;
@@ -15,8 +16,11 @@ import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.HostProcess;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Runs the product's {@link ConsistencyChecker} in one process as the server does, and reports what
@@ -24,6 +28,8 @@ import java.util.TreeSet;
  */
 final class ConsistencyHost implements CheckHost {
     private static final long READ_PAUSE_NANOS = 20_000_000;
+    private static final Pattern FULL_SNAPSHOT =
+            Pattern.compile("snapshot-\\p{XDigit}+-\\p{XDigit}+");
 
     /** What a host keeps across its processes. */
     static final class Persistent {
@@ -31,6 +37,9 @@ final class ConsistencyHost implements CheckHost {
 
         /** Stands for the file in which the server keeps the alarm. */
         long savedAlarm;
+
+        /** Whether the store that was discarded last held exactly the commands of the log. */
+        boolean discardedFaithfulStore;
 
         Persistent(ViolationReporter reporter) {
             this.alarmCheck = new AlarmCheck(reporter);
@@ -51,6 +60,11 @@ final class ConsistencyHost implements CheckHost {
     private final TreeSet<Long> pinnedChecks = new TreeSet<>();
 
     private boolean hashing;
+
+    /** Whether this process has built the whole store from the log, without a fault. */
+    private boolean faithful;
+
+    private boolean excusedFromRebuild;
 
     ConsistencyHost(
             ConsistencyLoad load,
@@ -108,6 +122,15 @@ final class ConsistencyHost implements CheckHost {
         return checker;
     }
 
+    void setFaithful(boolean faithful) {
+        this.faithful = faithful;
+    }
+
+    /** Whether the member was outvoted in a situation in which a rebuild cannot succeed. */
+    boolean isExcusedFromRebuild() {
+        return excusedFromRebuild && checker.trust() == StoreTrust.OUTVOTED;
+    }
+
     boolean hasSavedAlarm() {
         return persistent.savedAlarm > 0;
     }
@@ -149,6 +172,7 @@ final class ConsistencyHost implements CheckHost {
             reporter.count(ConsistencyCase.RESTORED_WITH_ALARM);
         }
         hashing = false;
+        faithful = false;
         verdictCheck.onRestored();
         checker.restored();
         thread.wake();
@@ -189,7 +213,7 @@ final class ConsistencyHost implements CheckHost {
     @Override
     public void propose(Bytes command) {
         if (!load.allowsChecks()) {
-            reporter.violation("V5", id() + " proposed a consistency check at cluster version 1");
+            reporter.violation("K5", id() + " proposed a consistency check at cluster version 1");
         }
         hashing = false; // The checker proposes nothing during a hash, and a report at its end.
         if (!load.hasEnded()) {
@@ -206,9 +230,15 @@ final class ConsistencyHost implements CheckHost {
     @Override
     public boolean tryRebuild(CheckResult result) {
         verdictCheck.onRebuildRequested(result.index());
+        ConsistencyCase obstacle = rebuildObstacle();
+        excusedFromRebuild = obstacle != null;
+        if (obstacle != null) {
+            reporter.count(obstacle);
+            return false;
+        }
         // The member would restore its own full snapshot, which may hold the same difference.
         if (!database.isDurable()
-                || process.files().stream().anyMatch(file -> file.startsWith("snapshot-"))) {
+                || process.files().stream().anyMatch(FULL_SNAPSHOT.asMatchPredicate())) {
             reporter.count(ConsistencyCase.REBUILD_POSTPONED);
             return false;
         }
@@ -216,9 +246,27 @@ final class ConsistencyHost implements CheckHost {
                 0,
                 () -> {
                     reporter.count(ConsistencyCase.REBUILT);
+                    persistent.discardedFaithfulStore = faithful;
                     process.restartWithoutState();
                 });
         return true;
+    }
+
+    /**
+     * Returns the reason why a rebuild would not give this member the majority's store, or null.
+     */
+    private @Nullable ConsistencyCase rebuildObstacle() {
+        // Recovery refuses a lost state whenever there is one voter, even if that is another
+        // member.
+        if (members().voters().size() == 1 && !members().isJoint()) {
+            return ConsistencyCase.OUTVOTED_BY_SOLE_VOTER;
+        }
+        // The majority has diverged. Without writes, the member never compacts the log that it
+        // replays.
+        if (load.isIdle() && faithful && persistent.discardedFaithfulStore) {
+            return ConsistencyCase.REBUILD_REPEATS_OWN_LOG;
+        }
+        return null;
     }
 
     @Override

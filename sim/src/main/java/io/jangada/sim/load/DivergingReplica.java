@@ -22,6 +22,7 @@ final class DivergingReplica implements EngineDatabase.Checker {
     private final Choice choice;
     private @Nullable ConsistencyHost host;
     private long appliedIndex;
+    private boolean openedEmpty;
 
     DivergingReplica(
             ConsistencyLoad load,
@@ -47,8 +48,14 @@ final class DivergingReplica implements EngineDatabase.Checker {
     }
 
     @Override
+    public void onOpened(long index) {
+        openedEmpty = index == 0;
+    }
+
+    @Override
     public void onStarted(HostProcess<Result> process) {
         host = new ConsistencyHost(load, persistent, process, database, choice);
+        host.setFaithful(openedEmpty);
         load.running().put(process.id(), this);
     }
 
@@ -65,6 +72,9 @@ final class DivergingReplica implements EngineDatabase.Checker {
             host().apply(index, entry);
         } else {
             Bytes command = load.injector().commandFor(host().id(), index, entry);
+            if (!ConsistencyCommands.command(entry).equals(command)) {
+                host().setFaithful(false);
+            }
             if (command != null) {
                 database.applyWithoutResult(index, command);
             }
