@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 final class ConsistencyCommands {
     private static final int KEYS = 8;
     private static final int LEASES = 4;
+    private static final List<Kind> KINDS = List.of(Kind.values());
 
     private enum Kind {
         PUT(8),
@@ -68,12 +69,12 @@ final class ConsistencyCommands {
         Kind kind = drawKind();
         Bytes command = generate(kind);
         ByteBuffer entry = ByteBuffer.allocate(1 + command.size());
-        return Bytes.owned(entry.put((byte) kind.ordinal()).put(command.buffer()).array());
+        return Bytes.owned(entry.put((byte) KINDS.indexOf(kind)).put(command.buffer()).array());
     }
 
     /** Returns a command of the same kind as the one in {@code entry}. */
     Bytes similarCommand(Bytes entry) {
-        return generate(Kind.values()[entry.at(0)]);
+        return generate(KINDS.get(entry.at(0)));
     }
 
     private Kind drawKind() {

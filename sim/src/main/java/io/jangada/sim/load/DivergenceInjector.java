@@ -6,6 +6,7 @@ import io.jangada.sim.chance.Choice;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -23,7 +24,7 @@ final class DivergenceInjector {
     private final ViolationReporter reporter;
 
     /** The faults that have not struck yet, by log index and member. */
-    private final TreeMap<Long, TreeMap<ServerId, Bytes>> planned = new TreeMap<>();
+    private final TreeMap<Long, Map<ServerId, Bytes>> planned = new TreeMap<>();
 
     private long lastCommandIndex;
     private boolean armed;
@@ -64,7 +65,7 @@ final class DivergenceInjector {
             planned.put(index, plan(entry));
         }
         lastCommandIndex = Math.max(lastCommandIndex, index);
-        TreeMap<ServerId, Bytes> victims = planned.get(index);
+        Map<ServerId, Bytes> victims = planned.get(index);
         Bytes replacement = victims == null ? null : victims.remove(member);
         if (replacement == null) {
             return ConsistencyCommands.command(entry);
@@ -76,8 +77,8 @@ final class DivergenceInjector {
     }
 
     /** Mostly one victim; otherwise about half of the hosts, with one fault or one each. */
-    private TreeMap<ServerId, Bytes> plan(Bytes entry) {
-        TreeMap<ServerId, Bytes> victims = new TreeMap<>();
+    private Map<ServerId, Bytes> plan(Bytes entry) {
+        Map<ServerId, Bytes> victims = new TreeMap<>();
         Bytes shared = replacement(entry);
         victims.put(new ServerId(1L + choice.below(hosts)), shared);
         if (choice.happens(0.25)) {
