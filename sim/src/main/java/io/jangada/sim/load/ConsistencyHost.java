@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * Runs the product's {@link ConsistencyChecker} in one process as the server does, and reports what
@@ -28,8 +27,7 @@ import java.util.regex.Pattern;
  */
 final class ConsistencyHost implements CheckHost {
     private static final long READ_PAUSE_NANOS = 20_000_000;
-    private static final Pattern FULL_SNAPSHOT =
-            Pattern.compile("snapshot-\\p{XDigit}+-\\p{XDigit}+");
+    private static final String SNAPSHOT_PREFIX = "snapshot-";
 
     /** What a host keeps across its processes. */
     static final class Persistent {
@@ -238,7 +236,7 @@ final class ConsistencyHost implements CheckHost {
         }
         // The member would restore its own full snapshot, which may hold the same difference.
         if (!database.isDurable()
-                || process.files().stream().anyMatch(FULL_SNAPSHOT.asMatchPredicate())) {
+                || process.files().stream().anyMatch(ConsistencyHost::isFullSnapshot)) {
             reporter.count(ConsistencyCase.REBUILD_POSTPONED);
             return false;
         }
@@ -250,6 +248,14 @@ final class ConsistencyHost implements CheckHost {
                     process.restartWithoutState();
                 });
         return true;
+    }
+
+    /** A complete snapshot's name has only its index and term, in hexadecimal, after the prefix. */
+    private static boolean isFullSnapshot(String file) {
+        return file.startsWith(SNAPSHOT_PREFIX)
+                && file.chars()
+                        .skip(SNAPSHOT_PREFIX.length())
+                        .allMatch(c -> c == '-' || Character.digit(c, 16) >= 0);
     }
 
     /**
