@@ -30,13 +30,13 @@ final class ConsistencyCheckFlags {
 
     static CheckPolicy read(Flags flags, int electionMillis, List<String> warnings)
             throws StartupException {
-        ConsistencyCheckFlags read = new ConsistencyCheckFlags(flags, warnings);
-        flags.list("feature-gates").forEach(read::readGate);
-        Duration compactionInterval = read.interval("compact-hash-check-time", "1m");
+        ConsistencyCheckFlags parsed = new ConsistencyCheckFlags(flags, warnings);
+        flags.list("feature-gates").forEach(parsed::readGate);
+        Duration compactionInterval = parsed.interval("compact-hash-check-time", "1m");
         return new CheckPolicy(
-                read.interval("corrupt-check-time", "1h"),
-                read.afterCompaction ? compactionInterval : Duration.ZERO,
-                read.atStart,
+                parsed.interval("corrupt-check-time", "1h"),
+                parsed.afterCompaction ? compactionInterval : Duration.ZERO,
+                parsed.atStart,
                 Duration.ofMillis((long) ELECTION_TIMEOUTS_TO_WAIT * electionMillis),
                 BYTES_PER_SECOND);
     }

@@ -183,7 +183,7 @@ public final class Services {
     }
 
     /** See {@link CorruptStoreGate#abortOpenCalls}. */
-    public void abortCallsOnStore() {
+    public void abortCallsThatReadTheStore() {
         corruptStoreGate.abortOpenCalls();
     }
 

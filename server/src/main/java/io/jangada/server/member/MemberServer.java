@@ -541,7 +541,7 @@ public final class MemberServer implements AutoCloseable {
 
     private void onTrustChanged() {
         if (replica.trust() != StoreTrust.TRUSTED) {
-            services.abortCallsOnStore();
+            services.abortCallsThatReadTheStore();
         }
         updateHealth();
     }

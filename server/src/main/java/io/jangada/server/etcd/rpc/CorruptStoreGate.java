@@ -111,9 +111,7 @@ public final class CorruptStoreGate implements ServerInterceptor {
         openCalls.forEach(Runnable::run);
     }
 
-    /**
-     * Only a dispute is final for the client. Otherwise another member serves, and this one soon.
-     */
+    /** A dispute is not retriable. In any other state, the client should try another member. */
     private static EtcdError errorFor(StoreTrust trust) {
         return trust == StoreTrust.DISPUTED ? EtcdError.CORRUPT : EtcdError.BEHIND;
     }
