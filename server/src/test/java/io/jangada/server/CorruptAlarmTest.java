@@ -90,7 +90,9 @@ final class CorruptAlarmTest {
         assertThat(member.body("/readyz")).contains("[-]data_corruption failed: alarm activated");
         assertThat(member.body("/livez")).isEqualTo("ok\n");
         assertThat(member.body("/metrics"))
-                .contains("jangada_corrupt_alarm 1", "checks_total{verdict=\"disputed\"}");
+                .contains(
+                        "jangada_corrupt_alarm 1",
+                        "jangada_consistency_checks_total{verdict=\"disputed\"}");
         assertThat(maintenance.status(StatusRequest.getDefaultInstance()).getErrorsList())
                 .filteredOn(error -> error.endsWith("alarm:CORRUPT "))
                 .hasSize(2);
