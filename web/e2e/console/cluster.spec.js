@@ -105,7 +105,10 @@ test('promotes and removes a member, but not when the dialog is cancelled', asyn
   const learner = await cluster.addLearner('d');
   await open(page, learner);
   await expect(memberRow(page, 'd')).toContainText(/Learner.*Healthy/s);
-  expect(await (await page.waitForResponse('**/api/state')).text()).not.toContain('http://');
+  // Chromium does not always keep a body that the page read as a stream, so the request is sent again.
+  const state = await (await page.request.fetch(await page.waitForRequest('**/api/state'))).json();
+  expect(state.members.map((member) => member.name)).toContain('d');
+  expect(JSON.stringify(state)).not.toContain('http://');
   await open(page, leader);
 
   await button(page, 'Remove: d').click();
