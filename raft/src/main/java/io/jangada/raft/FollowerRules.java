@@ -76,7 +76,10 @@ final class FollowerRules {
         Follower follower = acceptLeader(from);
         if (offered.lastIncludedIndex() <= state.commitIndex) {
             if (state.log.isPrefixLost()) {
-                return; // it does not cover the lost prefix: wait for a later snapshot
+                // It does not cover the lost prefix. No other follower rejects the start of the
+                // log, so this tells the leader that a later snapshot is needed.
+                state.send(from, new Message.AppendRejected(state.currentTerm(), 0, 0, 0));
+                return;
             }
             state.probes.hit("snapshot-offered-in-vain");
             // The leader has every entry that is committed here.

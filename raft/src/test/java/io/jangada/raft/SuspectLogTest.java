@@ -124,7 +124,7 @@ final class SuspectLogTest {
                     .containsExactly(new Message.HeartbeatReply(1, 0, 0));
             assertThat(server.receive(TWO, new Message.InstallSnapshot(1, OLDER)))
                     .as("it does not cover the lost prefix")
-                    .isEmpty();
+                    .containsExactly(new Output.Send(TWO, new Message.AppendRejected(1, 0, 0, 0)));
         }
     }
 

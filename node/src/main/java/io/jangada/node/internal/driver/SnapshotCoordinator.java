@@ -33,6 +33,8 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -64,8 +66,8 @@ final class SnapshotCoordinator<R> {
     private boolean capturingCheckpoint;
     private long checkpointNotBeforeNanos;
 
-    /** A follower that has lost its snapshot while this leader's log starts at index 1. */
-    private @Nullable ServerId lostFollower;
+    /** The followers that have lost their snapshot and have been offered no usable one. */
+    private final SortedSet<ServerId> lostFollowers = new TreeSet<>();
 
     /** The snapshots that were passed to the worker, and those of them that became durable. */
     private long submittedWrites;
@@ -203,12 +205,14 @@ final class SnapshotCoordinator<R> {
         }
         if (transfers != null && isDurable()) {
             transfers.tick(now, raft);
-            boolean followerWaits = transfers.isCapturing() || lostFollower != null;
+            boolean followerWaits = transfers.isCapturing() || !lostFollowers.isEmpty();
             if (followerWaits && status.role() == Standing.LEADER) {
                 commitStoredEntries(raft, step);
             }
             writeIfDurable(raft);
             requestCheckpointIfNeeded(now, raft, step);
+        } else if (!lostFollowers.isEmpty() && !replacingCorrupt) {
+            provideSnapshot(now, raft, step);
         }
         limitDiskUse(now, raft, step);
         long applied = status.lastApplied();
@@ -241,16 +245,40 @@ final class SnapshotCoordinator<R> {
     /** Replaces a full snapshot file, and makes the core offer a snapshot in place of entries. */
     private void requestCheckpointIfNeeded(long now, Raft raft, Consumer<Input> step) {
         Status status = raft.status();
-        ServerId follower = lostFollower;
-        if (follower != null && status.snapshotIndex() > 0) {
-            lostFollower = null;
-            compact(1, raft, step);
-            step.accept(new Input.Lost(follower)); // The core has ignored its rejections.
+        if (status.snapshotIndex() > 0) {
+            offerToLostFollowers(raft, step);
         }
         long full = worker.newestFullIndex();
-        boolean needed = lostFollower != null || (full > 0 && full <= status.lastApplied());
+        boolean needed = !lostFollowers.isEmpty() || (full > 0 && full <= status.lastApplied());
         if (needed && claimCheckpoint(now)) {
             applier.requestSnapshot();
+        }
+    }
+
+    /**
+     * Gets the lost followers a full snapshot. The snapshot policy alone takes none in an idle
+     * cluster. An existing snapshot is tried first, and a follower rejects it if it is too old.
+     */
+    private void provideSnapshot(long now, Raft raft, Consumer<Input> step) {
+        Status status = raft.status();
+        boolean neverOffered = status.snapshotIndex() > 0 && status.firstLogIndex() == 1;
+        if (status.role() != Standing.LEADER) {
+            lostFollowers.clear();
+        } else if (neverOffered) {
+            offerToLostFollowers(raft, step);
+        } else if (status.lastApplied() > status.snapshotIndex()) {
+            requestSnapshotForRepair(now);
+        }
+    }
+
+    private void offerToLostFollowers(Raft raft, Consumer<Input> step) {
+        if (lostFollowers.isEmpty()) {
+            return;
+        }
+        compact(1, raft, step); // The core offers a snapshot only in place of compacted entries.
+        while (!lostFollowers.isEmpty()) {
+            // The core has ignored the follower's rejections.
+            step.accept(new Input.Lost(lostFollowers.removeFirst()));
         }
     }
 
@@ -481,6 +509,7 @@ final class SnapshotCoordinator<R> {
         }
         step.accept(new Input.SnapshotTaken(index));
         compact(retention.compactionIndex(index), raft, step);
+        offerToLostFollowers(raft, step);
     }
 
     /**
@@ -588,10 +617,8 @@ final class SnapshotCoordinator<R> {
         return switch (message) {
             case Message.AppendRejected rejected -> {
                 // Only a follower without its snapshot rejects the first entry of the log.
-                if (isDurable()
-                        && rejected.prevLogIndex() == 0
-                        && rejected.term() == raft.durableTerm()) {
-                    lostFollower = from;
+                if (rejected.prevLogIndex() == 0 && rejected.term() == raft.durableTerm()) {
+                    lostFollowers.add(from);
                 }
                 yield false;
             }
