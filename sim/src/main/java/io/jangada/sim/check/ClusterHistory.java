@@ -25,6 +25,9 @@ final class ClusterHistory {
     /** Every entry that was ever committed. */
     final DigestLog committed = new DigestLog();
 
+    /** For each term, the highest index that a member in that term was the first to commit. */
+    final TreeMap<Long, Long> lastCommittedInTerm = new TreeMap<>();
+
     /** The digest of the state machines after each index, or 0 where it is not known yet. */
     final ArrayList<Long> states = new ArrayList<>();
 

@@ -5,7 +5,10 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-/** I4: a newly elected leader has every entry that was ever committed (Raft paper, figure 3). */
+/**
+ * I4: a newly elected leader has every entry that was committed in an earlier term (Raft paper,
+ * figure 3). A candidate that counts its votes late may lack entries that a later term committed.
+ */
 final class LeaderCompleteness extends Invariant {
     LeaderCompleteness() {
         super("I4");
@@ -18,13 +21,17 @@ final class LeaderCompleteness extends Invariant {
         }
         countComparison();
         DigestLog committed = sight.history().committed;
-        return server.log.matchesUpTo(committed, committed.last())
+        long required =
+                sight
+                        .history()
+                        .lastCommittedInTerm
+                        .headMap(now.currentTerm(), true)
+                        .values()
+                        .stream()
+                        .reduce(0L, Math::max);
+        return server.log.matchesUpTo(committed, required)
                 ? null
                 : "%s was elected leader of term %d without committed entry %d of term %d"
-                        .formatted(
-                                server,
-                                now.currentTerm(),
-                                committed.last(),
-                                committed.term(committed.last()));
+                        .formatted(server, now.currentTerm(), required, committed.term(required));
     }
 }

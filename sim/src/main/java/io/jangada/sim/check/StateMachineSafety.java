@@ -29,6 +29,7 @@ final class StateMachineSafety extends Invariant {
         }
         for (long index = committed.last() + 1; index <= to; index++) {
             committed.put(index, server.log.term(index), server.log.digest(index));
+            sight.history().lastCommittedInTerm.put(now.currentTerm(), index);
         }
         return null;
     }

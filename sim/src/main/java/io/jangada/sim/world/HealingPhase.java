@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -226,15 +227,16 @@ final class HealingPhase<R> {
     }
 
     /**
-     * Returns whether a majority can vote. A member whose last batch is corrupt and may have been
-     * acknowledged cannot, until a leader repairs it.
+     * A member whose last batch is corrupt and may have been acknowledged cannot vote until a
+     * leader repairs it.
      */
-    private boolean canMajorityVote() {
-        long voting =
-                world.hosts().stream()
-                        .filter(host -> host.isUp() && !world.oracle().isSuspect(host.id))
-                        .count();
-        return voting > world.hosts().size() / 2;
+    private boolean canVote(SimHost<R> host) {
+        return !world.oracle().isSuspect(host.id);
+    }
+
+    private boolean isMajorityUp(Predicate<SimHost<R>> condition) {
+        return world.hosts().stream().filter(SimHost::isUp).filter(condition).count()
+                > world.hosts().size() / 2;
     }
 
     /** Returns the healthy hosts that are members according to the leader's log. */
@@ -286,9 +288,18 @@ final class HealingPhase<R> {
         return true;
     }
 
+    /**
+     * Returns whether corruption explains why no majority can vote. To recovery, garbage that a
+     * power cut leaves in the last batch is corruption too.
+     */
+    private boolean isExcused() {
+        return !isMajorityUp(this::canVote)
+                && (world.hosts().stream().anyMatch(host -> host.corrupted)
+                        || isMajorityUp(host -> canVote(host) || host.mayFindGarbage()));
+    }
+
     private void reportTimeout(String invariant, String what) {
-        boolean corrupted = world.hosts().stream().anyMatch(host -> host.corrupted);
-        if (canMajorityVote() || !corrupted) {
+        if (!isExcused()) {
             world.oracle()
                     .report(
                             invariant,

@@ -451,7 +451,7 @@ final class SimHost<R> {
      * cannot tell garbage from corrupted durable data, so a majority with garbage would wait for
      * each other for ever.
      */
-    private boolean mayFindGarbage() {
+    boolean mayFindGarbage() {
         int members = world.setup().members();
         return !world.setup().changes() && (members == 1 || number < (members - 1) / 2);
     }

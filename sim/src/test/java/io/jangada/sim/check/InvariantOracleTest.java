@@ -196,6 +196,16 @@ final class InvariantOracleTest {
     }
 
     @Test
+    void i4AcceptsLateLeaderWithoutEntryCommittedInALaterTerm() {
+        becomeLeader(ONE, 3, 0);
+        appendFirstEntry(ONE, Standing.LEADER, 3, COMMAND, 1);
+        appendFirstEntry(TWO, Standing.FOLLOWER, 3, COMMAND, 1);
+        commitAsLeader(ONE, 3, 1);
+        becomeLeader(THREE, 2, 0);
+        assertThat(oracle.violation()).isNull();
+    }
+
+    @Test
     void i4RejectsLeaderWithConflictingEntry() {
         appendFirstEntry(THREE, Standing.FOLLOWER, 2, OTHER, 1);
         commitFirstEntry();
