@@ -89,6 +89,13 @@ final class CheckScriptTest {
     }
 
     @Test
+    void rowMayRunForHours() throws Exception {
+        sandbox.command("mvn", "echo \"$*\"");
+        assertThat(sandbox.run("check", "--row", "27").out())
+                .contains("-Dtest.seconds.max=14400", "-Done.test.seconds.max=14400");
+    }
+
+    @Test
     void ignoresReportsOfEarlierRun() throws Exception {
         Run first = sandbox.run("check");
         sandbox.command("mvn", "exit 0");
