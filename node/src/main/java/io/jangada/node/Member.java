@@ -177,6 +177,8 @@ public final class Member<R> {
                         inbox,
                         new SnapshotTrigger(config.snapshots()),
                         state,
+                        clock,
+                        config.tick(),
                         wakes.apply());
         this.queries = new QueryRunner(applier, config.readsMax());
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());

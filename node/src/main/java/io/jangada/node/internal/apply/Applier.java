@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.Clock;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
@@ -49,7 +50,9 @@ import java.util.function.LongUnaryOperator;
  * always after the state machine has published the batch that they belong to. Between two batches
  * it takes snapshots, and it restores a snapshot when one replaces log entries.
  *
- * <p>The driver fills the work queue and bounds its size in bytes.
+ * <p>The driver fills the work queue and bounds its size in bytes. A turn, and with it a batch,
+ * ends at a time limit, so that a backlog does not hold back the results of entries that are
+ * applied.
  */
 public final class Applier<R> implements Part {
     private static final int SNAPSHOT_REQUESTS_MAX = 16;
@@ -105,6 +108,8 @@ public final class Applier<R> implements Part {
     private final long boot;
     private final DriverInbox inbox;
     private final Runnable wake;
+    private final Clock clock;
+    private final long turnNanosMax;
     private final NodeState state;
     private final SessionApplier<R> sessions;
     private DeduplicationTable deduplication = new DeduplicationTable();
@@ -145,6 +150,7 @@ public final class Applier<R> implements Part {
     private volatile long failedIndex;
     private Activity activity = Activity.APPLYING;
     private long activityIndex;
+    private long turnStartNanos;
 
     private long duplicates;
 
@@ -160,6 +166,8 @@ public final class Applier<R> implements Part {
             DriverInbox inbox,
             SnapshotTrigger snapshotTrigger,
             NodeState state,
+            Clock clock,
+            long turnNanosMax,
             Runnable wake) {
         this.state = state;
         this.machine = machine;
@@ -180,6 +188,8 @@ public final class Applier<R> implements Part {
         this.boot = boot;
         this.inbox = inbox;
         this.snapshotTrigger = snapshotTrigger;
+        this.clock = clock;
+        this.turnNanosMax = turnNanosMax;
         this.wake = wake;
     }
 
@@ -356,9 +366,13 @@ public final class Applier<R> implements Part {
             incomingReads.clear();
         }
         boolean worked = false;
+        turnStartNanos = clock.now();
         try {
             while (step()) {
                 worked = true;
+                if (isTurnOver()) {
+                    break;
+                }
             }
             if (restorer == null) {
                 takeRequestedSnapshots();
@@ -380,6 +394,10 @@ public final class Applier<R> implements Part {
             throw thrown;
         }
         return worked;
+    }
+
+    private boolean isTurnOver() {
+        return clock.now() - turnStartNanos >= turnNanosMax;
     }
 
     private void recordFailure(Throwable thrown) {
@@ -548,8 +566,8 @@ public final class Applier<R> implements Part {
     }
 
     /**
-     * Applies the queued entries up to the next snapshot point or restore, then completes their
-     * proposals.
+     * Applies the queued entries up to the next snapshot point or restore, or until the turn is
+     * over, then completes their proposals.
      */
     private void applyBatch() {
         List<Completion<R>> completions = new ArrayList<>();
@@ -596,6 +614,7 @@ public final class Applier<R> implements Part {
                     durable.onEntryApplied(index, batch.terms().applyAsLong(index));
                     full = durable.machine().isBatchFull();
                 }
+                full |= isTurnOver();
                 snapshotDue = snapshotTrigger.recordEntry(payload.size(), machine);
             }
             queue.remove();

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 class ApplierTest {
     private static final ServerId SELF = new ServerId(1);
     private static final long BOOT = 9;
+    private static final long TURN_NANOS_MAX = 100;
 
     /** Takes a snapshot after every third entry. */
     private static final SnapshotPolicy POLICY = new SnapshotPolicy(1 << 20, 3, 1000, 0, 0, 1, 1);
@@ -41,17 +42,26 @@ class ApplierTest {
     private final PendingProposals<Long> proposals = new PendingProposals<>(16, 1000);
     private final PendingReads reads = new PendingReads(16);
     private final DriverInbox inbox = new DriverInbox(16, 1000, 150, () -> {});
-    private final Applier<Long> applier =
-            new Applier<>(
-                    counter,
-                    proposals,
-                    reads,
-                    SELF,
-                    BOOT,
-                    inbox,
-                    new SnapshotTrigger(POLICY),
-                    new NodeState(VersionSupport.DEFAULT),
-                    () -> {});
+
+    /** The time that the counter takes to add one. */
+    private long nanosPerUnit;
+
+    private final Applier<Long> applier = newApplier(counter, proposals);
+
+    private Applier<Long> newApplier(Counter machine, PendingProposals<Long> pending) {
+        return new Applier<>(
+                machine,
+                pending,
+                reads,
+                SELF,
+                BOOT,
+                inbox,
+                new SnapshotTrigger(POLICY),
+                new NodeState(VersionSupport.DEFAULT),
+                () -> machine.sum * nanosPerUnit,
+                TURN_NANOS_MAX,
+                () -> {});
+    }
 
     private static Counter counterWithCodec() {
         Counter counter = new Counter();
@@ -90,6 +100,28 @@ class ApplierTest {
         applier.turn();
         assertThat(read.join()).isEqualTo(new ReadOutcome.Ready(2));
         assertThat(counter.sum).isEqualTo(7);
+    }
+
+    @Test
+    void deliversResultsBeforeASlowBacklogIsApplied() {
+        nanosPerUnit = TURN_NANOS_MAX / 2;
+        var first = new PendingProposals.PendingProposal<Long>(Bytes.utf8("1"), 100);
+        assertThat(proposals.offer(first)).isNull();
+        CompletableFuture<ReadOutcome> read = reads.offer(ReadMode.READ_INDEX);
+        applier.read(1, reads.take(0).getFirst());
+        applier.apply(
+                1,
+                List.of(command(1, first.sequence), command(1, 7), command(1, 8), command(1, 9)),
+                _ -> 1);
+
+        assertThat(applier.turn()).isTrue();
+        assertThat(counter.sum).isEqualTo(2);
+        assertThat(first.future).isDone();
+        assertThat(read).isCompletedWithValue(new ReadOutcome.Ready(2));
+
+        assertThat(applier.turn()).isTrue();
+        assertThat(applier.lastApplied()).isEqualTo(4);
+        assertThat(counter.sum).isEqualTo(4);
     }
 
     @Test
@@ -233,17 +265,7 @@ class ApplierTest {
                 1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
         applier.turn();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
-        Applier<Long> other =
-                new Applier<>(
-                        new Counter(),
-                        proposals,
-                        reads,
-                        SELF,
-                        BOOT,
-                        inbox,
-                        new SnapshotTrigger(POLICY),
-                        new NodeState(VersionSupport.DEFAULT),
-                        () -> {});
+        Applier<Long> other = newApplier(new Counter(), proposals);
         SnapshotChunkQueue chunks = chunkQueue(3);
         image.forEach(chunks::put);
         chunks.end();
@@ -307,31 +329,11 @@ class ApplierTest {
         assertThat(proposals.offer(behind)).isNull();
         inside.everSent = true;
         behind.everSent = true;
-        Applier<Long> elsewhere =
-                new Applier<>(
-                        new Counter(),
-                        new PendingProposals<>(16, 1000),
-                        reads,
-                        SELF,
-                        BOOT,
-                        inbox,
-                        new SnapshotTrigger(POLICY),
-                        new NodeState(VersionSupport.DEFAULT),
-                        () -> {});
+        Applier<Long> elsewhere = newApplier(new Counter(), new PendingProposals<>(16, 1000));
         elsewhere.apply(
                 1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP), _ -> 1);
         elsewhere.turn();
-        Applier<Long> here =
-                new Applier<>(
-                        counter,
-                        proposals,
-                        reads,
-                        SELF,
-                        BOOT,
-                        inbox,
-                        new SnapshotTrigger(POLICY),
-                        new NodeState(VersionSupport.DEFAULT),
-                        () -> {});
+        Applier<Long> here = newApplier(counter, proposals);
         SnapshotChunkQueue chunks = chunkQueue(3);
         chunksOf(capturedSnapshots().getFirst().image()).forEach(chunks::put);
         chunks.end();
