@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Adds the settings that hold for all {@link PeerSockets} to their gRPC servers and channels. */
 final class GrpcSockets {
-    /** The idle time before a keep-alive ping. gRPC allows no less than 10 s on the client side. */
-    private static final long PING_SERVER_SECONDS = 5;
+    /** The idle time before a keep-alive ping. gRPC raises anything lower to this. */
+    private static final long PING_SECONDS = 10;
 
-    private static final long PING_CLIENT_SECONDS = 10;
+    private static final long HANDSHAKE_TIMEOUT_SECONDS = 5;
     private static final long PING_TIMEOUT_SECONDS = 3;
 
     private GrpcSockets() {}
@@ -29,9 +29,9 @@ final class GrpcSockets {
                 .maxInboundMetadataSize(TransportSettings.INITIAL_CLUSTER_BYTES_MAX * 2)
                 .decompressorRegistry(DecompressorRegistry.emptyInstance())
                 .compressorRegistry(CompressorRegistry.newEmptyInstance())
-                .handshakeTimeout(PING_SERVER_SECONDS, TimeUnit.SECONDS)
-                .maxConnectionIdle(PING_CLIENT_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTime(PING_SERVER_SECONDS, TimeUnit.SECONDS)
+                .handshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .maxConnectionIdle(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS);
     }
@@ -50,7 +50,7 @@ final class GrpcSockets {
                 .maxInboundMessageSize(PeerProtocol.BATCH_HEADER_BYTES)
                 // Retries would buffer copies of sent messages outside the transport's limits.
                 .disableRetry()
-                .keepAliveTime(PING_CLIENT_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 

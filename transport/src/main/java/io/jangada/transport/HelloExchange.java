@@ -65,6 +65,10 @@ final class HelloExchange {
         member = receiver;
     }
 
+    ServerId self() {
+        return settings.self();
+    }
+
     BootExchange boots() {
         return boots;
     }
@@ -104,11 +108,15 @@ final class HelloExchange {
             Accepted hello, List<String> urls, long memberAtIndexPlusOne, List<Address> configured)
             implements Verdict {}
 
-    /** The description for the gRPC status; {@link HandshakeErrors} turns it into log messages. */
-    record Refused(String description, boolean removed, @Nullable Ruling ruling)
+    /**
+     * @param description for the gRPC status; {@link HandshakeErrors} turns it into log messages
+     * @param from the caller that {@code ruling} is about; null if there is no ruling
+     */
+    record Refused(
+            String description, boolean removed, @Nullable Ruling ruling, @Nullable ServerId from)
             implements Verdict {
         Refused(String description, boolean removed) {
-            this(description, removed, null);
+            this(description, removed, null, null);
         }
 
         Refused(String description) {
@@ -221,7 +229,8 @@ final class HelloExchange {
             return new Refused(
                     BootExchange.describe(from, ruling, knownIncarnation, hello.incarnation()),
                     false,
-                    ruling);
+                    ruling,
+                    from);
         }
         Accepted accepted =
                 new Accepted(from, type, hello.electionTimeoutMillis(), versions, claim);

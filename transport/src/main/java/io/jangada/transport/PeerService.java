@@ -199,6 +199,11 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
     private ServerCall.Listener<FrameBatch> refuse(
             ServerCall<FrameBatch, FrameBatch> call, HelloExchange.Refused refused) {
         Metadata trailers = BootExchange.trailers(refused.ruling());
+        if (refused.ruling() instanceof Ruling.Deferred) {
+            streams.values().stream()
+                    .filter(stream -> stream.key.from().equals(refused.from()))
+                    .forEach(InboundStream::probe);
+        }
         if (refused.ruling() instanceof Ruling.Deferred
                 || refused.ruling() instanceof Ruling.Readmitted) {
             // With this status the caller tries again soon.
@@ -271,6 +276,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         // Guarded by this. The stream is ended by its own event loop or by that of its replacement,
         // and must deliver nothing afterwards.
         private boolean ended;
+        private boolean probed;
 
         InboundStream(
                 ServerCall<FrameBatch, FrameBatch> call,
@@ -299,6 +305,17 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
                         Status.ABORTED.withDescription(
                                 "the caller's configuration has changed; reconnect to be"
                                         + " verified"));
+            }
+        }
+
+        /**
+         * Sends an empty batch, to which a host that no longer has the connection responds with a
+         * reset. The sender reads only one message, and a second would hide the stream's end.
+         */
+        synchronized void probe() {
+            if (!ended && !probed) {
+                probed = true;
+                call.sendMessage(new FrameBatch.Outgoing(helloExchange.self(), List.of(), 0));
             }
         }
 

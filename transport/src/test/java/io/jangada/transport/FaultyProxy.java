@@ -7,7 +7,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A TCP proxy that can reset its connections or silently discard their traffic. */
@@ -15,6 +19,9 @@ final class FaultyProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int targetPort;
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final Set<Socket> targetSockets = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> halfOpen = ConcurrentHashMap.newKeySet();
+    private final Queue<byte[]> resetCauses = new ConcurrentLinkedQueue<>();
     private volatile boolean discarding;
 
     FaultyProxy(int targetPort) throws IOException {
@@ -30,6 +37,19 @@ final class FaultyProxy implements AutoCloseable {
     /** Silently discards all further traffic in both directions. */
     void blackhole() {
         discarding = true;
+    }
+
+    /**
+     * Acts as if the connecting host had rebooted: the target learns nothing of it, until it sends
+     * on one of the present connections and gets a reset.
+     */
+    void makeHalfOpen() {
+        halfOpen.addAll(targetSockets);
+    }
+
+    /** What the target sent on each half-open connection that has been reset. */
+    List<byte[]> resetCauses() {
+        return List.copyOf(resetCauses);
     }
 
     /** Resets the connections that are open. */
@@ -50,6 +70,7 @@ final class FaultyProxy implements AutoCloseable {
                 sockets.add(in);
                 Socket out = new Socket(InetAddress.getLoopbackAddress(), targetPort);
                 sockets.add(out);
+                targetSockets.add(out);
                 Thread.ofVirtual().start(() -> pump(in, out));
                 Thread.ofVirtual().start(() -> pump(out, in));
             }
@@ -59,18 +80,34 @@ final class FaultyProxy implements AutoCloseable {
     }
 
     private void pump(Socket from, Socket target) {
-        try (from;
-                target) {
+        try {
             InputStream in = from.getInputStream();
             OutputStream out = target.getOutputStream();
             byte[] bytes = new byte[8192];
             for (int read = in.read(bytes); read >= 0; read = in.read(bytes)) {
-                if (!discarding) {
+                if (halfOpen.contains(from)) {
+                    resetCauses.add(Arrays.copyOf(bytes, read));
+                    from.setSoLinger(true, 0);
+                    from.close();
+                } else if (!discarding && !halfOpen.contains(target)) {
                     out.write(bytes, 0, read);
                 }
             }
         } catch (IOException _) {
             // The connection was reset.
+        } finally {
+            closeUnlessHalfOpen(from);
+            closeUnlessHalfOpen(target);
+        }
+    }
+
+    private void closeUnlessHalfOpen(Socket socket) {
+        try {
+            if (!halfOpen.contains(socket)) {
+                socket.close();
+            }
+        } catch (IOException _) {
+            // It is of no further use either way.
         }
     }
 

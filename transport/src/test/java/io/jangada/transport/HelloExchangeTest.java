@@ -125,7 +125,7 @@ class HelloExchangeTest {
                                     ? 1
                                     : 0;
                 }
-                case HelloExchange.Refused(String description, boolean removed, _) -> {
+                case HelloExchange.Refused(String description, boolean removed, _, _) -> {
                     assertThat(description).hasSizeLessThan(1000);
                     assertThat(removed).isFalse();
                 }

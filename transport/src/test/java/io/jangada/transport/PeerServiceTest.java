@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.jangada.node.Frame;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -15,8 +16,10 @@ import io.jangada.raft.Sizes;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -30,17 +33,20 @@ class PeerServiceTest {
             new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
     private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b);
     private final PeerCounters counters = new PeerCounters(_ -> {});
-    private final PeerService service =
-            new PeerService(
-                    TestTransport.LIMITS,
-                    helloExchange,
-                    b,
-                    peers,
-                    () -> {},
-                    _ -> {},
-                    _ -> counters,
-                    TestTransport.WARNINGS,
-                    (_, _, callback) -> callback.accept(null));
+    private final PeerService service = newService(helloExchange);
+
+    private PeerService newService(HelloExchange hellos) {
+        return new PeerService(
+                TestTransport.LIMITS,
+                hellos,
+                b,
+                peers,
+                () -> {},
+                _ -> {},
+                _ -> counters,
+                TestTransport.WARNINGS,
+                (_, _, callback) -> callback.accept(null));
+    }
 
     private ServerCall.Listener<FrameBatch> openStream(Call call) {
         return openStream(call, ConnectionType.CONTROL);
@@ -74,6 +80,29 @@ class PeerServiceTest {
         newer.onMessage(heartbeat(3));
         assertThat(b.next().frame()).isEqualTo(TestTransport.heartbeat(3));
         assertThat(b.inbox).isEmpty();
+    }
+
+    @Test
+    void deferredHellosProbeAStreamOnlyOnce(@TempDir Path directory) throws IOException {
+        BootGuard guard = TestTransport.boot(b.settings, directory.resolve("b"));
+        PeerService guarded = newService(new HelloExchange(b.settings, peers, b, guard));
+        Call open = new Call();
+        guarded.startCall(open, helloOfNewBoot(directory.resolve("a")));
+        assertThat(open.sentMessages).isZero();
+
+        Metadata restarted = helloOfNewBoot(directory.resolve("a"));
+        guarded.startCall(new Call(), restarted);
+        guarded.startCall(new Call(), restarted);
+
+        assertThat(open.sentMessages).isOne();
+        assertThat(open.end).isNull();
+    }
+
+    private Metadata helloOfNewBoot(Path directory) throws IOException {
+        TransportSettings a = TestTransport.settings(1, 1, 2, 1);
+        PeerDirectory known = new PeerDirectory(a, TestTransport.WARNINGS, System::nanoTime);
+        return new HelloExchange(a, known, b, TestTransport.boot(a, directory))
+                .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 1000);
     }
 
     @Test
@@ -173,6 +202,7 @@ class PeerServiceTest {
 
     private static final class Call extends ServerCall<FrameBatch, FrameBatch> {
         private @Nullable Status end;
+        private int sentMessages;
 
         @Override
         public void request(int messages) {}
@@ -181,7 +211,9 @@ class PeerServiceTest {
         public void sendHeaders(Metadata headers) {}
 
         @Override
-        public void sendMessage(FrameBatch message) {}
+        public void sendMessage(FrameBatch message) {
+            sentMessages++;
+        }
 
         @Override
         public void close(Status status, Metadata trailers) {

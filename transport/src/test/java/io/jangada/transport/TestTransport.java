@@ -4,6 +4,9 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -29,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -36,6 +41,8 @@ import java.util.function.BooleanSupplier;
 final class TestTransport implements Transport.Receiver, Incarnations, AutoCloseable {
     /** The ports handed out so far, so that none is handed out twice before it is bound. */
     private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
+
+    private static final AtomicLong BOOT_IDS = new AtomicLong();
 
     static final long CLUSTER = 0xc1;
     static final String INITIAL = "a=1,b=2";
@@ -77,13 +84,25 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
     final BlockingQueue<String> unsupported = new LinkedBlockingQueue<>();
 
     TestTransport(TransportSettings settings) {
+        this(settings, null);
+    }
+
+    TestTransport(TransportSettings settings, @Nullable BootGuard bootGuard) {
         this.settings = settings;
-        this.transport = new GrpcTransport(settings, this);
+        this.transport = new GrpcTransport(settings, this, bootGuard);
     }
 
     static HelloExchange newHelloExchange(TransportSettings settings, Incarnations incarnations) {
         return new HelloExchange(
                 settings, new PeerDirectory(settings, WARNINGS, System::nanoTime), incarnations);
+    }
+
+    /** Records a new boot of the member in {@code directory}. */
+    static BootGuard boot(TransportSettings settings, Path directory) throws IOException {
+        Identity identity =
+                Identity.expected(CLUSTER, settings.self(), settings.incarnation(), INITIAL);
+        return BootGuard.open(
+                FileDisk.open(directory), identity, BOOT_IDS::incrementAndGet, () -> 0);
     }
 
     TestTransport start() {
