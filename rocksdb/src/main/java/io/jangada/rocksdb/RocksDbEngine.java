@@ -22,6 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -49,6 +50,8 @@ final class RocksDbEngine implements StorageEngine {
             Executors.newSingleThreadScheduledExecutor(threads("jangada-store-flush"));
     private final ExecutorService compactor =
             Executors.newSingleThreadExecutor(threads("jangada-store-compact"));
+
+    private final AtomicBoolean mergeQueued = new AtomicBoolean();
 
     /** RocksDB has run out of space, and has not resumed yet. */
     private volatile boolean diskFull;
@@ -151,7 +154,26 @@ final class RocksDbEngine implements StorageEngine {
 
     @Override
     public CompletableFuture<Void> flush() {
-        return submit(flusher, this::flushNow);
+        return submit(
+                flusher,
+                () -> {
+                    flushNow();
+                    requestMerge();
+                });
+    }
+
+    private void requestMerge() {
+        if (mergeQueued.getAndSet(true)) {
+            return;
+        }
+        try {
+            compactor.execute(() -> {
+                mergeQueued.set(false);
+                new SmallFileMerger(database, space).mergeAll();
+            });
+        } catch (RejectedExecutionException ignored) {
+            // The engine was closed meanwhile.
+        }
     }
 
     /** Waits for room first, so that small writes still succeed on a full disk. */
