@@ -23,12 +23,10 @@ import java.util.TreeSet;
  */
 @Tag("slow")
 class OverloadIT {
-    private static final double SECONDS = 5;
-    private static final double TWICE_THE_HEAP = 2.0 * (512 << 20);
+    /** Several times the calls' deadline, so that a collapse has time to show. */
+    private static final double SECONDS = 20;
 
-    /** A member that is starved of CPU falls behind and sends its clients to the others. */
-    private static final String BEHIND =
-            "UNAVAILABLE: etcdserver: this member is behind, nothing was done";
+    private static final double TWICE_THE_HEAP = 2.0 * (512 << 20);
 
     @Test
     void keepsGoodputAndRejectsExcessUnderTenfoldLoad() throws IOException {
@@ -50,7 +48,7 @@ class OverloadIT {
             terms.addAll(row.counts().terms());
             assertThat(row.counts().recordFailure().keySet())
                     .as("other failures at %s times the peak", row.multiple())
-                    .isSubsetOf("deadline exceeded", BEHIND);
+                    .isSubsetOf("deadline exceeded", "UNAVAILABLE: " + OpenLoopLoad.BEHIND);
         }
         assertThat(terms).as("terms seen (no leader change)").hasSize(1);
         assertThat(share(result, 1)).as("share of the peak at 4 times the load").isGreaterThan(0.5);

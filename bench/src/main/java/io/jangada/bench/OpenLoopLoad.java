@@ -37,6 +37,10 @@ import java.util.function.Function;
  */
 final class OpenLoopLoad implements AutoCloseable {
     static final int PUTS = 100;
+
+    /** A member that is starved of CPU falls behind and sends its clients to the others. */
+    static final String BEHIND = "etcdserver: this member is behind, nothing was done";
+
     private static final int TRANSACTIONS = 64;
     private static final int VALUE_BYTES = 32;
     private static final int CHANNELS_EACH = 4;
@@ -245,7 +249,7 @@ final class OpenLoopLoad implements AutoCloseable {
         return callWithRetry(kv -> kv.range(RangeRequest.newBuilder().setKey(key).build()));
     }
 
-    /** Retries a call that is rejected for overload, as a real client would. */
+    /** Retries a call that an overloaded member rejects, as a real client would. */
     private <T> T callWithRetry(Function<KVGrpc.KVBlockingStub, T> call) {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channels.getFirst());
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
@@ -253,7 +257,10 @@ final class OpenLoopLoad implements AutoCloseable {
             try {
                 return call.apply(kv.withDeadlineAfter(RETRY_TIMEOUT_SECONDS, TimeUnit.SECONDS));
             } catch (StatusRuntimeException e) {
-                if (!isOverloadRejection(e.getStatus()) || System.nanoTime() >= end) {
+                boolean rejected =
+                        isOverloadRejection(e.getStatus())
+                                || BEHIND.equals(e.getStatus().getDescription());
+                if (!rejected || System.nanoTime() >= end) {
                     throw e;
                 }
                 LockSupport.parkNanos(RETRY_NANOS);
