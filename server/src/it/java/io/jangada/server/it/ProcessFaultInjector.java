@@ -3,6 +3,7 @@ package io.jangada.server.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ final class ProcessFaultInjector {
     private static final int LONGEST_MILLIS = 3_500;
 
     private static final int PUTS = 10;
+
+    /** The members' logs are printed after a recovery that takes longer. */
+    private static final int SLOW_RECOVERY_MILLIS = 5_000;
 
     private final EndToEndCluster cluster;
     private final NetworkNamespaces network;
@@ -82,13 +86,21 @@ final class ProcessFaultInjector {
         faults.forEach(this::heal);
         long healed = System.nanoTime();
         clients.awaitMore(PUTS, Await.TIMEOUT);
-        recordLongest(RECOVERY_MILLIS_KEY, healed);
+        long putsMillis = recordLongest(RECOVERY_MILLIS_KEY, healed);
         IntStream.range(0, EndToEndCluster.MEMBERS).forEach(cluster::awaitServing);
-        recordLongest("most ms until all serve", healed);
+        long servingMillis = recordLongest("most ms until all serve", healed);
+        System.out.printf(
+                "%d: ten puts after %d ms, all members serve after %d ms, at %s%n",
+                number, putsMillis, servingMillis, Instant.now());
+        if (servingMillis > SLOW_RECOVERY_MILLIS) {
+            cluster.showLogs();
+        }
     }
 
-    private void recordLongest(String what, long since) {
-        counts.merge(what, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since), Math::max);
+    private long recordLongest(String what, long since) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+        counts.merge(what, millis, Math::max);
+        return millis;
     }
 
     private List<ProcessFault> chooseFaults() {
