@@ -8,6 +8,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,7 +59,7 @@ final class SmallFileMerger {
                 }
             }
         } catch (RocksDBException error) {
-            // Usually a compaction took the files first. A lasting error also fails the next write.
+            // Usually a compaction took the files first. Scrubbing reports a corrupt one.
             LOG.log(Level.DEBUG, "small files in " + database.directory + " not merged", error);
         } finally {
             database.release();
@@ -84,6 +85,10 @@ final class SmallFileMerger {
 
     private void merge(ColumnFamilyHandle family, List<String> run, int level)
             throws RocksDBException {
+        // A compaction that meets corruption fails the engine, which a sole voter cannot rebuild.
+        for (String name : run) {
+            TableVerifier.verify(Path.of(database.directory.toString(), name));
+        }
         try (CompactionOptions options = new CompactionOptions()) {
             // This value selects the compression of the column family.
             options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION);

@@ -1,5 +1,6 @@
 package io.jangada.rocksdb;
 
+import static io.jangada.rocksdb.Records.bytes;
 import static io.jangada.rocksdb.Records.contents;
 import static io.jangada.rocksdb.Records.put;
 
@@ -7,9 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.kv.engine.Table;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +51,36 @@ class SmallFileMergerTest {
 
         try (var directory = RocksDbDirectory.of(root, RocksDbDirectory.MEMORY_BYTES_MIN)) {
             assertThat(contents(requireNonNull(directory.open()))).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void corruptFileIsLeftAloneAndTheEngineKeepsWorking(@TempDir Path root)
+            throws IOException, RocksDBException {
+        RocksDbDirectory.loadLibrary();
+        long memoryBytes = RocksDbDirectory.MEMORY_BYTES_MIN;
+        try (var options = new RocksDbOptions(memoryBytes);
+                var database = NativeDatabase.open(root, options, NativeDatabase.Mode.CREATE);
+                var flushing = new FlushOptions()) {
+            var keys = database.family(Table.KEYS);
+            for (int i = 0; i < FILES_MAX; i++) {
+                database.db.put(keys, database.writing, bytes("%03d".formatted(i)), bytes("v"));
+                database.db.flush(flushing, database.families);
+            }
+            database.db.compactRange(keys); // moves the files out of level 0
+            var files = database.db.getLiveFilesMetaData();
+            assertThat(files).hasSizeGreaterThan(SmallFileMerger.RUN_FILES);
+            for (var file : files) {
+                Path path = Path.of(root.toString(), file.fileName());
+                byte[] content = Files.readAllBytes(path);
+                content[1] ^= 1;
+                Files.write(path, content);
+            }
+
+            new SmallFileMerger(database, new DiskSpace(root, 0, () -> Long.MAX_VALUE)).mergeAll();
+
+            database.db.put(keys, database.writing, bytes("later"), bytes("v"));
+            assertThat(database.db.get(keys, bytes("later"))).isEqualTo(bytes("v"));
         }
     }
 }

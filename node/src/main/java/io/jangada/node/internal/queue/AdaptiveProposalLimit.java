@@ -8,23 +8,14 @@ package io.jangada.node.internal.queue;
  * <p>If one fsync takes nearly the maximum queueing time, the limit is what completes in two
  * fsyncs: a lower limit would only shrink the batches, each of which takes just as long. While no
  * queue builds up, or while an fsync takes even longer, the capacity is unknown and the limit is
- * raised step by step.
- *
- * <p>A minimum keeps a few slow measurements from rejecting an ordinary burst. It is lowered once a
- * lasting queue shows that so many proposals would not complete in time. Owned by the driver.
+ * raised step by step. Owned by the driver.
  */
 public final class AdaptiveProposalLimit {
-    /** The lowest limit for a burst, unless that many commands exceed one batch. */
+    /** The lowest limit at any throughput, unless that many commands exceed one batch. */
     static final int LIMIT_MIN = 1024;
 
-    /** The lowest limit for commands of any size and at any throughput. */
+    /** The lowest limit for commands of any size. */
     static final int LIMIT_MIN_FOR_LARGE_COMMANDS = 16;
-
-    /**
-     * How long a queue must last to lower the minimum, and how long the lowered minimum may take to
-     * complete, as a multiple of the maximum queueing time.
-     */
-    static final int LONG_WAIT_FACTOR = 4;
 
     private static final int WINDOWS = 8;
     private static final double SMOOTHING_WEIGHT = 0.25;
@@ -37,10 +28,6 @@ public final class AdaptiveProposalLimit {
     private double completionsPerNano;
     private long windowStartNanos;
     private long completedAtWindowStart;
-
-    /** The length of the windows that were measured since the queue last drained. */
-    private long queueingNanos;
-
     private boolean started;
     private boolean stalled;
 
@@ -72,18 +59,13 @@ public final class AdaptiveProposalLimit {
         long elapsedNanos = now - windowStartNanos;
         long completedInWindow = completed - completedAtWindowStart;
         if (completedInWindow == 0 && pending == 0) {
-            queueingNanos = 0;
             startWindow(now, completed);
         } else if (completedInWindow == 0) {
             // A long stall is a fault or a very slow fsync. Neither says anything about throughput.
             stalled |= elapsedNanos > waitMaxNanos;
         } else if (elapsedNanos >= windowNanos) {
             boolean queueing = pending >= completedInWindow;
-            if (!queueing) {
-                queueingNanos = 0;
-            }
             if (queueing && !stalled) {
-                queueingNanos += elapsedNanos;
                 double observedRate = (double) completedInWindow / elapsedNanos;
                 completionsPerNano =
                         completionsPerNano == 0
@@ -103,10 +85,6 @@ public final class AdaptiveProposalLimit {
 
     private int limitMin(int pending, long bytes) {
         long fit = pending * batchBytes / Math.max(1, bytes);
-        long longWaitNanos = LONG_WAIT_FACTOR * waitMaxNanos;
-        if (queueingNanos >= longWaitNanos) {
-            fit = Math.min(fit, (long) (completionsPerNano * longWaitNanos));
-        }
         return Math.min(limitMax, Math.clamp(fit, LIMIT_MIN_FOR_LARGE_COMMANDS, LIMIT_MIN));
     }
 

@@ -75,44 +75,10 @@ class AdaptiveProposalLimitTest {
     }
 
     @Test
-    void keepsMinimumLimitForABurstAtAnyThroughput() {
+    void keepsMinimumLimitAtAnyThroughput() {
         update(0, 0, 0);
 
         assertThat(update(100, 1, 5_000)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
-    }
-
-    @Test
-    void lastingQueueLowersMinimumToWhatCompletesInTime() {
-        assertThat(queueSlowly(31)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
-
-        // 5 in 100 ms is 160 in four times 800 ms.
-        assertThat(queueSlowly(1)).isEqualTo(160);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 5})
-    void restoresMinimumOnceTheQueueHasDrained(int lastCompletions) {
-        queueSlowly(32);
-        update(100, lastCompletions, 0);
-
-        assertThat(queueSlowly(1)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
-    }
-
-    @Test
-    void outageDoesNotCountAsALastingQueue() {
-        update(0, 0, 0);
-        update(10_000, 0, 1_000);
-
-        assertThat(queueSlowly(2)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
-    }
-
-    /** Completes five proposals in each window while a thousand wait, and returns the limit. */
-    private int queueSlowly(int windows) {
-        int limit = update(0, 0, 1_000);
-        for (int i = 0; i < windows; i++) {
-            limit = update(100, 5, 1_000);
-        }
-        return limit;
     }
 
     @Test
