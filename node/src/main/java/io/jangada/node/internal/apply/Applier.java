@@ -152,6 +152,12 @@ public final class Applier<R> implements Part {
     private long activityIndex;
     private long turnStartNanos;
 
+    /**
+     * The last turn ran out of time. Its work is finished before the state machine's maintenance,
+     * which would slow it down, and before new work, which would starve the maintenance.
+     */
+    private boolean cutShort;
+
     private long duplicates;
 
     /** Whether the current batch has an entry other than a whole command of the application. */
@@ -360,25 +366,26 @@ public final class Applier<R> implements Part {
             if (stopped || failed) {
                 return false;
             }
-            queue.addAll(incomingWork);
-            incomingWork.clear();
+            if (!cutShort) {
+                queue.addAll(incomingWork);
+                incomingWork.clear();
+            }
             waitingReads.addAll(incomingReads);
             incomingReads.clear();
         }
-        boolean worked = false;
+        boolean worked = cutShort; // the incoming work needs another turn
+        cutShort = false;
         turnStartNanos = clock.now();
         try {
-            while (step()) {
+            while (!cutShort && step()) {
                 worked = true;
-                if (isTurnOver()) {
-                    break;
-                }
+                cutShort = isTurnOver() && !queue.isEmpty();
             }
             if (restorer == null) {
                 takeRequestedSnapshots();
             }
             completeReads();
-            if (restorer == null && !stopped) {
+            if (restorer == null && !stopped && !cutShort) {
                 setActivity(Activity.MAINTAINING, lastApplied);
                 worked |= machine.maintain();
                 worked |= takeCheckpoints();

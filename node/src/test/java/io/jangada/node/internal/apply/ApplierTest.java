@@ -125,6 +125,21 @@ class ApplierTest {
     }
 
     @Test
+    void maintainsOnceAfterEachBacklogWhileWorkKeepsArriving() {
+        nanosPerUnit = TURN_NANOS_MAX;
+        counter.backgroundSteps = 10;
+        applier.apply(1, List.of(command(1, 1), command(1, 2)), _ -> 1);
+        applier.turn();
+        assertThat(counter.backgroundSteps).isEqualTo(10);
+
+        applier.apply(3, List.of(command(1, 3), command(1, 4)), _ -> 1);
+        assertThat(applier.turn()).isTrue();
+
+        assertThat(counter.sum).isEqualTo(2);
+        assertThat(counter.backgroundSteps).isEqualTo(9);
+    }
+
+    @Test
     void directReadIsLeftToTheApplyThreadDuringARestore() {
         applier.apply(1, List.of(command(1, 1), command(2, 2), command(3, 3)), _ -> 1);
         applier.turn();
