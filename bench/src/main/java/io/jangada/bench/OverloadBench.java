@@ -19,7 +19,7 @@ final class OverloadBench {
             new ProcessCluster.ResourceLimits(List.of("taskset", "-c", "0"), "512m");
 
     /** Enough requests in flight to keep the members busy, and few enough that none is rejected. */
-    private static final int CONCURRENCY = 128;
+    private static final int CONCURRENCY = 64;
 
     /**
      * The code counts as warm, and the peak as found, after this many consecutive measurements that
