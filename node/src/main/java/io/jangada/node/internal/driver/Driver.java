@@ -364,6 +364,7 @@ public final class Driver<R> implements Part {
         if (ticked) {
             lastTickNanos = now;
             expire(now);
+            proposalLimit.observeApplier(now, committedIndex(), applier.lastApplied());
             proposals.updateLimit(now, proposalLimit);
             reviewLeadership(now);
             expireSessions(now);

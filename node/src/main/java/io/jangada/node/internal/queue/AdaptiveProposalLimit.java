@@ -8,14 +8,23 @@ package io.jangada.node.internal.queue;
  * <p>If one fsync takes nearly the maximum queueing time, the limit is what completes in two
  * fsyncs: a lower limit would only shrink the batches, each of which takes just as long. While no
  * queue builds up, or while an fsync takes even longer, the capacity is unknown and the limit is
- * raised step by step. Owned by the driver.
+ * raised step by step.
+ *
+ * <p>The limit stays at one batch or more, because a lower one would make the disk and the network
+ * slower. That is no reason while the state machine is the bottleneck. Owned by the driver.
  */
 public final class AdaptiveProposalLimit {
-    /** The lowest limit at any throughput, unless that many commands exceed one batch. */
+    /** The usual lowest limit, unless that many commands exceed one batch. */
     static final int LIMIT_MIN = 1024;
 
-    /** The lowest limit for commands of any size. */
+    /** The lowest limit for commands of any size, and for a state machine of any speed. */
     static final int LIMIT_MIN_FOR_LARGE_COMMANDS = 16;
+
+    /**
+     * The state machine is the bottleneck once it has had a backlog for this many times the maximum
+     * queueing time. A shorter backlog is a burst, or code that is not compiled yet.
+     */
+    private static final int BACKLOG_FACTOR = 4;
 
     private static final int WINDOWS = 8;
     private static final double SMOOTHING_WEIGHT = 0.25;
@@ -31,6 +40,13 @@ public final class AdaptiveProposalLimit {
     private boolean started;
     private boolean stalled;
 
+    /** One batch of the commands that last queued. */
+    private int batchLimit;
+
+    private long commitIndexAtLastTick;
+    private long noBacklogAtNanos;
+    private boolean applyBound;
+
     /**
      * @param limitMax the limit while no queue builds up
      * @param waitMaxNanos how long a proposal may queue behind earlier ones
@@ -42,6 +58,15 @@ public final class AdaptiveProposalLimit {
         this.batchBytes = batchBytes;
         this.windowNanos = waitMaxNanos / WINDOWS;
         this.limit = limitMax;
+    }
+
+    /** Records the state machine's progress. Called at every tick, before the update. */
+    public void observeApplier(long now, long commitIndex, long lastApplied) {
+        if (lastApplied >= commitIndexAtLastTick) {
+            noBacklogAtNanos = now;
+        }
+        commitIndexAtLastTick = commitIndex;
+        applyBound = now - noBacklogAtNanos >= BACKLOG_FACTOR * waitMaxNanos;
     }
 
     /**
@@ -74,16 +99,22 @@ public final class AdaptiveProposalLimit {
                                         + SMOOTHING_WEIGHT * (observedRate - completionsPerNano);
                 long capacity =
                         (long) (completionsPerNano * Math.max(waitMaxNanos, 2 * elapsedNanos));
-                limit = Math.clamp(capacity, limitMin(pending, bytes), limitMax);
-            } else {
-                limit = (int) Math.min(limitMax, 2L * limit);
+                batchLimit = batchLimit(pending, bytes);
+                int limitMin = Math.min(batchLimit, LIMIT_MIN_FOR_LARGE_COMMANDS);
+                limit = Math.clamp(capacity, limitMin, limitMax);
+            } else if (!queueing || !applyBound) {
+                limit = (int) Math.min(limitMax, 2L * effectiveLimit());
             }
             startWindow(now, completed);
         }
-        return limit;
+        return effectiveLimit();
     }
 
-    private int limitMin(int pending, long bytes) {
+    private int effectiveLimit() {
+        return applyBound ? limit : Math.max(limit, batchLimit);
+    }
+
+    private int batchLimit(int pending, long bytes) {
         long fit = pending * batchBytes / Math.max(1, bytes);
         return Math.min(limitMax, Math.clamp(fit, LIMIT_MIN_FOR_LARGE_COMMANDS, LIMIT_MIN));
     }

@@ -14,6 +14,7 @@ class AdaptiveProposalLimitTest {
     private static final long WAIT_MAX = 800;
 
     private static final long BATCH_BYTES = 1 << 20;
+    private static final long BACKLOG_END = 1_000;
 
     private final AdaptiveProposalLimit adaptiveLimit =
             new AdaptiveProposalLimit(LIMIT_MAX, WAIT_MAX, BATCH_BYTES);
@@ -75,10 +76,49 @@ class AdaptiveProposalLimitTest {
     }
 
     @Test
-    void keepsMinimumLimitAtAnyThroughput() {
+    void keepsMinimumLimitWhileTheStateMachineKeepsUp() {
         update(0, 0, 0);
 
-        assertThat(update(100, 1, 5_000)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
+        for (int i = 0; i < 100; i++) {
+            adaptiveLimit.observeApplier(now, i + 1, i);
+            assertThat(update(100, 1, 5_000)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
+        }
+    }
+
+    @Test
+    void lastingApplyBacklogLiftsTheMinimum() {
+        assertThat(applySlowly(31)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
+
+        // 5 in 100 ms is 40 in 800 ms.
+        assertThat(applySlowly(1)).isEqualTo(40);
+    }
+
+    @Test
+    void minimumReturnsAsSoonAsTheBacklogIsApplied() {
+        applySlowly(32);
+
+        adaptiveLimit.observeApplier(now, BACKLOG_END, BACKLOG_END);
+
+        assertThat(update(1, 0, 0)).isEqualTo(AdaptiveProposalLimit.LIMIT_MIN);
+    }
+
+    @Test
+    void stallBehindAnApplyBacklogDoesNotRaiseTheLimit() {
+        applySlowly(32);
+        update(2_000, 0, 1_000);
+
+        assertThat(update(100, 1, 1_000)).isEqualTo(40);
+    }
+
+    /** Applies five entries of a long backlog in each window, and returns the limit. */
+    private int applySlowly(int windows) {
+        adaptiveLimit.observeApplier(now, BACKLOG_END, completed);
+        int limit = update(0, 0, 1_000);
+        for (int i = 0; i < windows; i++) {
+            adaptiveLimit.observeApplier(now + 100, BACKLOG_END, completed + 5);
+            limit = update(100, 5, 1_000);
+        }
+        return limit;
     }
 
     @Test
