@@ -358,6 +358,8 @@ final class ClientSessionsTest {
         cluster.stop();
         try (client;
                 FakeServer etcd = FakeServer.startAt(port, new FakeServer.Behaviour.Respond(7))) {
+            // A write could still go out on the old connection, and then would not be retried.
+            client.get("k");
             assertThat(client.put("new", "v").header().revision()).isEqualTo(7);
             // Longer than the longest backoff, so the first write has had a turn.
             assertThatThrownBy(() -> put.get(1, SECONDS)).isInstanceOf(TimeoutException.class);
