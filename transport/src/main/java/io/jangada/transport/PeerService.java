@@ -310,7 +310,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
 
         /**
          * Sends an empty batch, to which a host that no longer has the connection responds with a
-         * reset. The sender reads only one message, and a second would hide the stream's end.
+         * reset. The peer reads only one message, so a second would hide the stream's end.
          */
         synchronized void probe() {
             if (!ended && !probed) {

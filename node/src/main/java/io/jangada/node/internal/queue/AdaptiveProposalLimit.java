@@ -10,8 +10,8 @@ package io.jangada.node.internal.queue;
  * queue builds up, or while an fsync takes even longer, the capacity is unknown and the limit is
  * raised step by step.
  *
- * <p>The limit stays at one batch or more, because a lower one would make the disk and the network
- * slower. That is no reason while the state machine is the bottleneck. Owned by the driver.
+ * <p>The limit falls below one batch only while the state machine is the bottleneck, because small
+ * batches lower the throughput of the disk and the network. Owned by the driver.
  */
 public final class AdaptiveProposalLimit {
     /** The usual lowest limit, unless that many commands exceed one batch. */
