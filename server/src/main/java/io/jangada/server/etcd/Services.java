@@ -41,6 +41,7 @@ import io.jangada.server.etcd.rpc.StreamBackpressure;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.session.SessionService;
 import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.etcd.state.CompactionProgress;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
@@ -100,6 +101,7 @@ public final class Services {
      */
     public static Services of(
             Replica replica,
+            CompactionProgress compactions,
             MemberChangeExecutor reconfiguring,
             BootGuard bootGuard,
             Limits limits,
@@ -118,7 +120,7 @@ public final class Services {
         ClusterService cluster = new ClusterService(calls, reconfiguring);
         List<BindableService> built =
                 List.of(
-                        new KvService(calls, guard),
+                        new KvService(calls, guard, compactions),
                         new MaintenanceService(calls, guard, backups).withBackupFormats(),
                         cluster,
                         new ReadmissionService(calls, cluster, bootGuard),

@@ -53,7 +53,6 @@ import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.Version;
-import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.frontend.ClientFrontend;
 import io.jangada.server.memory.MemoryBudget;
@@ -276,7 +275,7 @@ public final class MemberServer implements AutoCloseable {
                             watchDispatcher,
                             leaseRenewals,
                             users(config, database, tokens),
-                            machine.writeBudgets(),
+                            machine,
                             walWriteLatency,
                             new PeerMetrics(replica.self(), transport, timed),
                             new StoreMetrics(database, scrubber),
@@ -445,7 +444,7 @@ public final class MemberServer implements AutoCloseable {
             WatchDispatcher watchDispatcher,
             LeaseRenewalBatcher leaseRenewals,
             Services.AuthSettings users,
-            WriteBudgets writeBudgets,
+            ServerStateMachine machine,
             DurationHistogram walWriteLatency,
             PeerMetrics peers,
             StoreMetrics store,
@@ -456,6 +455,7 @@ public final class MemberServer implements AutoCloseable {
         Services services =
                 Services.of(
                         replica,
+                        machine.compactionProgress(),
                         reconfiguring,
                         bootGuard,
                         limits,
@@ -472,7 +472,7 @@ public final class MemberServer implements AutoCloseable {
                                 config.dataDir(),
                                 config.dataDir().resolve(DataDirectory.STORE)),
                         config.extensiveMetrics());
-        writeBudgets.setFreeBytes(services.responseMemory()::freeBytes);
+        machine.writeBudgets().setFreeBytes(services.responseMemory()::freeBytes);
         MemberMetrics metrics =
                 new MemberMetrics(
                         replica,

@@ -34,6 +34,7 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.state.CompactionProgress;
 import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
@@ -47,11 +48,13 @@ import java.util.function.BiFunction;
 public final class KvService extends KVGrpc.KVImplBase {
     private final RequestExecutor executor;
     private final Guard guard;
+    private final CompactionProgress compactions;
     private final ReferencedPairsLimit referenced = ReferencedPairsLimit.ofBudget();
 
-    public KvService(RequestExecutor executor, Guard guard) {
+    public KvService(RequestExecutor executor, Guard guard, CompactionProgress compactions) {
         this.executor = executor;
         this.guard = guard;
+        this.compactions = compactions;
     }
 
     @Override
@@ -72,13 +75,25 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
-        executor.propose(
+        CallContext call = CallContext.current();
+        executor.proposeStep(
+                call,
                 RequestMapper.compact(request),
                 out,
-                result ->
-                        CompactionResponse.newBuilder()
-                                .setHeader(executor.header(result.revision()))
-                                .build());
+                result -> {
+                    Runnable respond = () -> respondCompacted(result.revision(), out);
+                    if (request.getPhysical()) {
+                        compactions.whenDeleted(
+                                request.getRevision(), () -> call.eventLoop().execute(respond));
+                    } else {
+                        respond.run();
+                    }
+                });
+    }
+
+    private void respondCompacted(long revision, StreamObserver<CompactionResponse> out) {
+        out.onNext(CompactionResponse.newBuilder().setHeader(executor.header(revision)).build());
+        out.onCompleted();
     }
 
     @Override

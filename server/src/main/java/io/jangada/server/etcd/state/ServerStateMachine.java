@@ -64,6 +64,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     private final WriteBudgets budgets = WriteBudgets.ofBudget();
+    private final CompactionProgress compactions = new CompactionProgress();
 
     /**
      * @param database a database that is already open
@@ -233,7 +234,14 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         if (database.store().isOnDisk() != onDisk) {
             onBatchApplied.run(); // Watchers must let go of the old store without a further write.
         }
+        if (!more) {
+            compactions.markDeleted(database.store().compactRevision());
+        }
         return more;
+    }
+
+    public CompactionProgress compactionProgress() {
+        return compactions;
     }
 
     @Override

@@ -1,0 +1,45 @@
+package io.jangada.server.etcd.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tracks how far this member has deleted compacted history, for compactions that wait for it.
+ * Versions that a running read or backup still needs are not waited for. Thread-safe.
+ */
+public final class CompactionProgress {
+    private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
+
+    /** Written under the lock, by the apply thread only. */
+    private volatile long deletedRevision = Long.MIN_VALUE;
+
+    /** Runs {@code callback} once the history before {@code revision} is deleted. */
+    public void whenDeleted(long revision, Runnable callback) {
+        CompletableFuture<?> _ = futureOf(revision).thenRun(callback);
+    }
+
+    private synchronized CompletableFuture<Void> futureOf(long revision) {
+        return revision <= deletedRevision
+                ? CompletableFuture.completedFuture(null)
+                : waiters.computeIfAbsent(revision, _ -> new CompletableFuture<>());
+    }
+
+    /** Records that the store has nothing left to delete before {@code compactRevision}. */
+    void markDeleted(long compactRevision) {
+        if (compactRevision > deletedRevision) {
+            advanceTo(compactRevision).forEach(waiter -> waiter.complete(null));
+        }
+    }
+
+    private synchronized List<CompletableFuture<Void>> advanceTo(long compactRevision) {
+        deletedRevision = compactRevision;
+        SortedMap<Long, CompletableFuture<Void>> due = waiters.headMap(compactRevision, true);
+        List<CompletableFuture<Void>> removed = new ArrayList<>(due.values());
+        due.clear();
+        return removed;
+    }
+}
