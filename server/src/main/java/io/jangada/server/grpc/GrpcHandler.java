@@ -98,6 +98,7 @@ public final class GrpcHandler implements HttpHandler {
         }
         AdmissionController.Permit permit = admission.tryAdmit(exchange.target());
         if (permit == null) {
+            exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and
             // too many resets would close its connection.
             exchange.body().skip(() -> refuse(exchange, TOO_MANY_REQUESTS));

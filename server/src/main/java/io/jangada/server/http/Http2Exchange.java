@@ -33,6 +33,11 @@ final class Http2Exchange extends HttpExchange {
     }
 
     @Override
+    public void markShed() {
+        http2.readGate.onRequestShed();
+    }
+
+    @Override
     Future<?> sendHeaders(Http2Headers response, boolean last) {
         // Netty resets a stream by itself after a protocol error.
         return stream.isResetSent()

@@ -5,7 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
@@ -49,14 +48,10 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     private static final int RESETS_WINDOW_SECONDS = 10;
 
-    /**
-     * Reading stops while this much waits for the socket. Flow control does not cover headers, so a
-     * client that reads nothing could otherwise fill the memory with its error responses.
-     */
-    private static final int UNSENT_BYTES_MAX = 1 << 20;
-
     /** An incomplete request is stalled if nothing of it arrives between two checks. */
     static final long STALL_CHECK_SECONDS = 15;
+
+    final ReadGate readGate = new ReadGate();
 
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
@@ -80,21 +75,11 @@ final class Http2Handler extends Http2ConnectionHandler {
         Http2Handler http2 = new Builder(client).build(settings.streamsMax());
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
-                ? List.of(new ReadGate(), http2)
+                ? List.of(http2.readGate, http2)
                 : List.of(
                         new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS),
-                        new ReadGate(),
+                        http2.readGate,
                         http2);
-    }
-
-    /** Netty's HTTP/2 handler asks for the next read even if automatic reading is off. */
-    private static final class ReadGate extends ChannelOutboundHandlerAdapter {
-        @Override
-        public void read(ChannelHandlerContext context) {
-            if (context.channel().config().isAutoRead()) {
-                context.read();
-            }
-        }
     }
 
     @Override
@@ -105,14 +90,6 @@ final class Http2Handler extends Http2ConnectionHandler {
                 .incrementWindowSize(
                         connection().connectionStream(),
                         CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
-        if (context.channel().isWritable()) {
-            context.channel().config().setAutoRead(true);
-        }
-        super.channelWritabilityChanged(context);
     }
 
     @Override
@@ -232,9 +209,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             if (endOfStream) {
                 exchange.body.receiveEnd();
             }
-            if (context.channel().bytesBeforeWritable() > UNSENT_BYTES_MAX) {
-                context.channel().config().setAutoRead(false);
-            }
+            ReadGate.stopIfClientLags(context.channel());
         }
 
         @Override

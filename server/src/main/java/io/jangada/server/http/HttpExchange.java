@@ -73,6 +73,9 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     public abstract boolean isHttp2();
 
+    /** Notes that the request is rejected for overload; see {@link ReadGate}. */
+    public void markShed() {}
+
     public final EventLoop eventLoop() {
         return connection.channel.eventLoop();
     }

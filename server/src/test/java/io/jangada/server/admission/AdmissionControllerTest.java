@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -177,6 +178,19 @@ class AdmissionControllerTest {
             assertThat(put(2 << 20).join()).isEqualTo(TOO_MANY_REQUESTS);
         }
         assertThat(admission.rejectedCalls()).isEqualTo(5);
+    }
+
+    /** A lower bound on time, which a slow machine cannot break. */
+    @Test
+    void slowsClientThatRetriesRejectedCallsAtOnce() {
+        writesRejected = true;
+        assertThat(put().join()).isEqualTo(TOO_MANY_REQUESTS);
+        long startNanos = System.nanoTime();
+        for (int i = 0; i < 21; i++) {
+            assertThat(put().join()).isEqualTo(TOO_MANY_REQUESTS);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                .isGreaterThan(Duration.ofMillis(800));
     }
 
     @Test

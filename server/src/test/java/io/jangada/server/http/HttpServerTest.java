@@ -289,6 +289,59 @@ final class HttpServerTest {
     }
 
     @Test
+    void pausesReadingOnlyAfterARequestIsShed() {
+        EmbeddedChannel client = connect(null);
+        send(client, PREFACE + http2Get(1));
+        assertThat(client.config().isAutoRead()).isTrue();
+
+        handler = HttpExchange::markShed;
+        send(client, http2Get(3));
+        advance(client, ReadGate.PAUSE_MILLIS - 1);
+        assertThat(client.config().isAutoRead()).isFalse();
+        advance(client, 1);
+        assertThat(client.config().isAutoRead()).isTrue();
+
+        handler = _ -> {};
+        send(client, http2Get(5));
+        assertThat(client.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void doesNotPauseAConnectionWithMuchTraffic() {
+        handler = HttpExchange::markShed;
+        EmbeddedChannel client = connect(null);
+        String ignored = frame(0xf0, 0, 0, "~".repeat(128));
+        send(client, PREFACE + ignored.repeat(ReadGate.PAUSE_BYTES_MAX / 128) + http2Get(1));
+        assertThat(exchanges).hasSize(1);
+        assertThat(client.config().isAutoRead()).isTrue();
+
+        send(client, http2Get(3));
+        assertThat(client.config().isAutoRead()).isFalse();
+    }
+
+    @Test
+    void endOfAPauseDoesNotResumeReadingFromAClientThatReadsNothing() {
+        handler =
+                exchange -> {
+                    exchange.markShed();
+                    exchange.writeHeaders(
+                            new DefaultHttp2Headers().status("200").add("a", "~".repeat(400_000)),
+                            true);
+                };
+        EmbeddedChannel client = connect(null);
+        send(client, PREFACE);
+        client.pipeline()
+                .addFirst(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext context) {}
+                        });
+        send(client, http2Get(1) + http2Get(3) + http2Get(5));
+        advance(client, ReadGate.PAUSE_MILLIS);
+        assertThat(client.config().isAutoRead()).isFalse();
+    }
+
+    @Test
     void reportsABodyOfWhichNothingArrivesBetweenTwoChecks() {
         AtomicInteger stalls = new AtomicInteger();
         handler =
