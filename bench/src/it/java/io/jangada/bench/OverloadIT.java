@@ -94,7 +94,12 @@ class OverloadIT {
                 watching.changes());
     }
 
+    /** Overload makes larger batches, so its goodput can exceed the closed-loop peak. */
     private static double share(OverloadResult result, int row) {
-        return result.rows().get(row).counts().goodput() / result.peak();
+        double best = result.peak();
+        for (LoadLevel level : result.rows()) {
+            best = Math.max(best, level.counts().goodput());
+        }
+        return result.rows().get(row).counts().goodput() / best;
     }
 }
