@@ -201,6 +201,14 @@ public final class Watches {
         return now.all > now.slow;
     }
 
+    /**
+     * The revision that is pinned for the synced watchers: garbage collection does not pass it.
+     * Only the dispatching thread may call this.
+     */
+    public long pinnedRevision() {
+        return syncedPin.revision();
+    }
+
     /** The watcher counts at the end of the last call of {@link #doWork}. */
     public Count count() {
         return count;

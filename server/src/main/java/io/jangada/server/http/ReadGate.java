@@ -25,8 +25,8 @@ final class ReadGate extends ChannelDuplexHandler {
     static final long PAUSE_MILLIS = 50;
 
     /**
-     * There is no pause if this much was read since the previous shedding. The cost is then in the
-     * bytes, and more of them would queue unseen.
+     * There is no pause if this much was read since the previous shedding, because more may be
+     * waiting. A connection is therefore drained between two pauses.
      */
     static final int PAUSE_BYTES_MAX = 128 << 10;
 

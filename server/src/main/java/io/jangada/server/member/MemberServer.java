@@ -223,6 +223,7 @@ public final class MemberServer implements AutoCloseable {
                 () -> MemberHeap.grow("it has received a snapshot of cluster version 1"));
         Timeline timeline = new Timeline(data.bootstrap().memberId(), InstantSource.system());
         machine.setSnapshotListener(timeline);
+        machine.readWatchPinFrom(watchDispatcher::pinnedRevision);
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), data.bootstrap(), stop);
         StartSummary.log(config, data.storage(), quota.ownBytes());

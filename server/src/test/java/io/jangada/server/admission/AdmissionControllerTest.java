@@ -184,10 +184,10 @@ class AdmissionControllerTest {
     @Test
     void slowsClientThatRetriesRejectedCallsAtOnce() {
         writesRejected = true;
-        assertThat(put().join()).isEqualTo(TOO_MANY_REQUESTS);
+        assertThat(put(1).join()).isEqualTo(TOO_MANY_REQUESTS);
         long startNanos = System.nanoTime();
         for (int i = 0; i < 21; i++) {
-            assertThat(put().join()).isEqualTo(TOO_MANY_REQUESTS);
+            assertThat(put(1).join()).isEqualTo(TOO_MANY_REQUESTS);
         }
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
                 .isGreaterThan(Duration.ofMillis(800));

@@ -307,7 +307,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void doesNotPauseAConnectionWithMuchTraffic() {
+    void doesNotPauseAfterALargeRead() {
         handler = HttpExchange::markShed;
         EmbeddedChannel client = connect(null);
         String ignored = frame(0xf0, 0, 0, "~".repeat(128));

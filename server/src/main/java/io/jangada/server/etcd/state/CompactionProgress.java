@@ -8,8 +8,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tracks how far this member has deleted compacted history, for compactions that wait for it.
- * Versions that a running read or backup still needs are not waited for. Thread-safe.
+ * Tracks how far this member has deleted compacted history, for compactions that wait for it. They
+ * do not wait for versions that a running read, backup, hash or slow watcher needs, nor for space
+ * on a full disk. Thread-safe.
  */
 public final class CompactionProgress {
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
@@ -28,7 +29,7 @@ public final class CompactionProgress {
                 : waiters.computeIfAbsent(revision, _ -> new CompletableFuture<>());
     }
 
-    /** Records that the store has nothing left to delete before {@code compactRevision}. */
+    /** Records that the store can delete nothing more before {@code compactRevision}. */
     void markDeleted(long compactRevision) {
         if (compactRevision > deletedRevision) {
             advanceTo(compactRevision).forEach(waiter -> waiter.complete(null));

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * The server's replicated state machine: the database, the members' published attributes and the
@@ -37,6 +38,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final Runnable onBatchApplied;
     private final ApplyListener listener;
     private volatile Runnable beforeRestoreIntoMemory = () -> {};
+    private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
     private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
 
     /** Observes what is applied, on the apply thread. It must not change replicated state. */
@@ -230,18 +232,25 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public boolean maintain() {
         boolean onDisk = database.store().isOnDisk();
+        // Read first: the collection below may stop at a pin that moves meanwhile.
+        long pinned = revisionPinnedByWatches.getAsLong();
         boolean more = database.maintain();
         if (database.store().isOnDisk() != onDisk) {
             onBatchApplied.run(); // Watchers must let go of the old store without a further write.
         }
         if (!more) {
-            compactions.markDeleted(database.store().compactRevision());
+            compactions.markDeleted(Math.min(pinned, database.store().compactRevision()));
         }
         return more;
     }
 
     public CompactionProgress compactionProgress() {
         return compactions;
+    }
+
+    /** The watch thread always holds a pin, which a physical compaction has to wait for. */
+    public void readWatchPinFrom(LongSupplier pinnedRevision) {
+        revisionPinnedByWatches = pinnedRevision;
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class WatchDispatcher implements AutoCloseable {
     private final WatchMemory memory;
     private final long stallCheckNanos;
     private volatile boolean closed;
+    private volatile long pinnedRevision;
 
     /** Tasks submitted after {@link #close} are discarded. */
     private final ExecutorService thread =
@@ -120,11 +121,17 @@ public final class WatchDispatcher implements AutoCloseable {
         this.stallCheckNanos = stallCheckNanos;
         this.stores = stores;
         this.watches = new Watches(stores);
+        this.pinnedRevision = watches.pinnedRevision();
         this.authRevision = authRevision;
     }
 
     public Watches watches() {
         return watches;
+    }
+
+    /** See {@link Watches#pinnedRevision}. A compaction makes it catch up. Any thread. */
+    public long pinnedRevision() {
+        return pinnedRevision;
     }
 
     /** Called on the apply thread after each batch of commands. */
@@ -184,6 +191,7 @@ public final class WatchDispatcher implements AutoCloseable {
             // Also after a failure, because staged responses hold memory and pins.
             streamsToFlush.forEach(stream -> dispatchedResponses += stream.flushToEventLoop());
             streamsToFlush.clear();
+            pinnedRevision = watches.pinnedRevision();
         }
     }
 
