@@ -6,6 +6,7 @@ import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -143,6 +144,14 @@ public interface Transport extends AutoCloseable {
          * member stops with this reason.
          */
         default void versionUnsupported(String reason) {}
+
+        /**
+         * Reports that the transport could not write or fsync what it stores about its peers. The
+         * member stops, as it does when a write of its log fails.
+         *
+         * @param reason one line that says what failed
+         */
+        default void storageFailed(String reason, IOException cause) {}
 
         /**
          * Returns whether this member knows that the cluster has removed {@code peer}. The

@@ -7,6 +7,7 @@ import io.jangada.raft.Message;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.util.List;
 
 class DataLossTest {
@@ -40,5 +41,15 @@ class DataLossTest {
                 .asString()
                 .contains("another data directory", "member remove " + follower.id);
         assertThat(follower.removed).isEmpty();
+    }
+
+    @Test
+    void memberStopsWhenItsTransportCannotWrite() {
+        VirtualMember follower = world.follower();
+        IOException cause = new IOException("Input/output error");
+        follower.member.receiver().storageFailed("peers cannot be written", cause);
+        world.run(10 * VirtualCluster.MILLISECOND);
+
+        assertThat(follower.fatal).singleElement().asString().contains("peers cannot be written");
     }
 }

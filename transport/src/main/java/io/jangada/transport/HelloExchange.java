@@ -16,9 +16,13 @@ import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +40,10 @@ final class HelloExchange {
     /** The trailer that marks a refusal because the caller was removed from the cluster. */
     static final Metadata.Key<String> REMOVED_TRAILER =
             Metadata.Key.of("jangada-removed", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The texts of ENOSPC and EDQUOT. Java does not expose the error number. */
+    private static final Pattern DISK_FULL =
+            Pattern.compile("no space left|quota exceeded", Pattern.CASE_INSENSITIVE);
 
     private final TransportSettings settings;
     private final PeerDirectory peers;
@@ -169,7 +177,23 @@ final class HelloExchange {
             return verify(HelloHeader.decode(bytes), certificate);
         } catch (Malformed ignored) {
             return new Refused("the hello header cannot be parsed");
+        } catch (UncheckedIOException failure) {
+            return onStorageFailure(failure);
         }
+    }
+
+    /** A full disk only refuses the caller: a member that stopped would stop at every restart. */
+    private Refused onStorageFailure(UncheckedIOException failure) {
+        IOException cause = Objects.requireNonNull(failure.getCause());
+        String refusal = "member " + self() + " cannot record the caller's data directory: ";
+        if (DISK_FULL.matcher(String.valueOf(cause.getMessage())).find()) {
+            return new Refused(refusal + "its disk is full");
+        }
+        Receiver own = member;
+        if (own != null) {
+            own.storageFailed(String.valueOf(failure.getMessage()), cause);
+        }
+        return new Refused(refusal + "its disk has failed");
     }
 
     private synchronized Verdict verify(HelloHeader hello, @Nullable X509Certificate certificate) {

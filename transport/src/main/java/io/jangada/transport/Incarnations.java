@@ -16,6 +16,9 @@ public interface Incarnations {
      * Records the incarnation of {@code member}, and returns once it is durable. It is called for
      * the first one seen and after a re-admission with another, on a transport thread, and is the
      * only method that may block on the disk.
+     *
+     * @throws java.io.UncheckedIOException if the write fails; the transport refuses the peer, and
+     *     stops the member unless the disk is full
      */
     void remember(ServerId member, long incarnation);
 }

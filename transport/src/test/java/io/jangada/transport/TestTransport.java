@@ -82,6 +82,7 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
     final Set<ServerId> removedIds = ConcurrentHashMap.newKeySet();
     final BlockingQueue<VersionSupport> advertised = new LinkedBlockingQueue<>();
     final BlockingQueue<String> unsupported = new LinkedBlockingQueue<>();
+    final BlockingQueue<String> storageFailures = new LinkedBlockingQueue<>();
 
     TestTransport(TransportSettings settings) {
         this(settings, null);
@@ -235,6 +236,11 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
     @Override
     public void versionUnsupported(String reason) {
         unsupported.add(reason);
+    }
+
+    @Override
+    public void storageFailed(String reason, IOException cause) {
+        storageFailures.add(reason);
     }
 
     @Override

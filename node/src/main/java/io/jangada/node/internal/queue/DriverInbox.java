@@ -19,6 +19,7 @@ import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -290,6 +291,11 @@ public final class DriverInbox implements Transport.Receiver {
     @Override
     public void versionUnsupported(String reason) {
         report(new FatalError(reason, null));
+    }
+
+    @Override
+    public void storageFailed(String reason, IOException cause) {
+        report(new FatalError(reason, cause));
     }
 
     @Override
