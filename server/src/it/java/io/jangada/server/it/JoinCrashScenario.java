@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * write and be able to lead. Finally it is removed.
  */
 final class JoinCrashScenario implements AutoCloseable {
-    /** A join has about 105 steps. Far fewer mean that the trace was not parsed correctly. */
+    /** A join has about 150 steps. Far fewer mean that the trace was not parsed correctly. */
     private static final int STEPS_MIN = 90;
 
     private static final int ENTRIES = 5_000;
@@ -127,7 +127,7 @@ final class JoinCrashScenario implements AutoCloseable {
 
     /**
      * Runs one join with a fault at {@code step}. Returns false if the member became a voter
-     * without reaching it.
+     * without reaching it. A member that reaches it and keeps running fails the test.
      */
     private boolean run(SyscallStep step, SyscallStep.InjectedFault fault) {
         try (JoiningMember joiner = nextJoiner()) {
@@ -140,15 +140,21 @@ final class JoinCrashScenario implements AutoCloseable {
                 Await.until(
                         "the joining member exits or becomes a voter",
                         () -> !joiner.program().isAlive() || tryMakeLeader(joiner, id));
-                boolean ended = !joiner.program().isAlive();
-                if (ended) {
+                boolean reached =
+                        !joiner.program().isAlive()
+                                || Files.readString(trace).contains(Strace.INJECTED);
+                if (reached) {
                     checkExit(joiner.program().awaitExit(), fault, trace);
-                    joiner.start(cluster.initialCluster());
-                    joiner.awaitServing();
-                    Await.until("it votes", () -> tryMakeLeader(joiner, id));
+                } else {
+                    // The fault could still strike during the checks, in a snapshot of its own.
+                    joiner.program().handle().children().forEach(ProcessHandle::destroyForcibly);
+                    joiner.program().awaitExit();
                 }
+                joiner.start(cluster.initialCluster());
+                joiner.awaitServing();
+                Await.until("it votes", () -> tryMakeLeader(joiner, id));
                 verifyAndRemove(joiner, id);
-                return ended;
+                return reached;
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             } catch (AssertionError | RuntimeException failed) {
