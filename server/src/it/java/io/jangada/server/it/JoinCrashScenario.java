@@ -43,6 +43,9 @@ final class JoinCrashScenario implements AutoCloseable {
 
     private static final int FILLER_BYTES = 75_000;
 
+    /** A member can lead before it has loaded the snapshot into its store. */
+    private static final Duration LAST_STEPS = Duration.ofSeconds(5);
+
     /** The exit status after SIGKILL. */
     private static final int KILLED = 137;
 
@@ -85,8 +88,9 @@ final class JoinCrashScenario implements AutoCloseable {
             long id = joiner.add(cluster.client(0), false).id();
             joiner.start(cluster.initialCluster(), SyscallStep.recordingPrefix(trace));
             Await.until("it votes", () -> tryMakeLeader(joiner, id));
-            verifyAndRemove(joiner, id);
+            verify(joiner, id);
             List<SyscallStep> steps = SyscallStep.parse(Files.readAllLines(trace), joiner.data());
+            remove(joiner);
             assertThat(steps).hasSizeGreaterThan(STEPS_MIN);
             System.out.println(steps.size() + " steps");
             return steps;
@@ -141,7 +145,7 @@ final class JoinCrashScenario implements AutoCloseable {
                         "the joining member exits or becomes a voter",
                         () -> !joiner.program().isAlive() || tryMakeLeader(joiner, id));
                 boolean reached =
-                        !joiner.program().isAlive()
+                        Await.within(LAST_STEPS, () -> !joiner.program().isAlive())
                                 || Files.readString(trace).contains(Strace.INJECTED);
                 if (reached) {
                     checkExit(joiner.program().awaitExit(), fault, trace);
@@ -153,7 +157,8 @@ final class JoinCrashScenario implements AutoCloseable {
                 joiner.start(cluster.initialCluster());
                 joiner.awaitServing();
                 Await.until("it votes", () -> tryMakeLeader(joiner, id));
-                verifyAndRemove(joiner, id);
+                verify(joiner, id);
+                remove(joiner);
                 return reached;
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
@@ -204,7 +209,7 @@ final class JoinCrashScenario implements AutoCloseable {
         return false;
     }
 
-    private void verifyAndRemove(JoiningMember joiner, long id) {
+    private void verify(JoiningMember joiner, long id) {
         Client joinerClient = joiner.client();
         joiner.awaitServing();
         WriteAudit.check(before, List.of(joinerClient));
@@ -215,6 +220,9 @@ final class JoinCrashScenario implements AutoCloseable {
                 .filteredOn(one -> one.peerUrls().contains(joiner.peer()))
                 .extracting(Members.Member::id)
                 .containsExactly(id);
+    }
+
+    private void remove(JoiningMember joiner) {
         // Ask an old member: the new one would first have to be connected for five seconds.
         LeaderReplacementScenario.remove(cluster.client(0), joiner.name());
         assertThat(joiner.program().awaitExit()).isEqualTo(LeaderReplacementScenario.REMOVED);

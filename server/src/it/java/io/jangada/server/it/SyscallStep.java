@@ -65,9 +65,12 @@ record SyscallStep(String call, String file, int nth) {
         }
     }
 
-    /** Returns whether this step writes or syncs a file. */
+    /**
+     * Returns whether this step writes or syncs data. The store's reserve holds only padding, so a
+     * member warns and keeps running if it cannot write it.
+     */
     boolean isDiskIo() {
-        return !file.equals(PEERS) && DISK_CALLS.contains(call);
+        return !file.equals(PEERS) && !file.equals("store/reserve") && DISK_CALLS.contains(call);
     }
 
     /**
