@@ -169,6 +169,7 @@ final class JoinCrashScenario implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("SystemOut")
     private void checkExit(int status, SyscallStep.InjectedFault fault, Path trace)
             throws IOException {
         if (fault == SyscallStep.InjectedFault.KILLED) {
@@ -176,6 +177,7 @@ final class JoinCrashScenario implements AutoCloseable {
         } else {
             assertThat(status).isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
             long millis = Strace.millisToExit(Files.readString(trace));
+            System.out.printf("exit status %d after %d ms at ", status, millis);
             if (status == JangadaCommand.HALTED) {
                 slowestMillis = Math.max(slowestMillis, millis);
             } else {
