@@ -58,6 +58,7 @@ final class JoinCrashScenario implements AutoCloseable {
     private int rounds;
     private long slowestMillis;
     private long slowestStartMillis;
+    private long slowestLastThreadMillis;
 
     /**
      * @param cluster a cluster that was started with {@link #FLAGS}
@@ -129,6 +130,11 @@ final class JoinCrashScenario implements AutoCloseable {
         return slowestStartMillis;
     }
 
+    /** Like {@link #slowestMillis}, until the kernel had ended the process's last thread. */
+    long slowestLastThreadMillis() {
+        return slowestLastThreadMillis;
+    }
+
     /**
      * Runs one join with a fault at {@code step}. Returns false if the member became a voter
      * without reaching it. A member that reaches it and keeps running fails the test.
@@ -176,10 +182,14 @@ final class JoinCrashScenario implements AutoCloseable {
             assertThat(status).isEqualTo(KILLED);
         } else {
             assertThat(status).isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
-            long millis = Strace.millisToExit(Files.readString(trace));
-            System.out.printf("exit status %d after %d ms at ", status, millis);
+            String calls = Files.readString(trace);
+            long millis = Strace.millisToExit(calls);
+            long lastMillis = Strace.millisToLastThreadExit(calls);
+            System.out.printf(
+                    "exit status %d after %d ms, gone after %d ms at ", status, millis, lastMillis);
             if (status == JangadaCommand.HALTED) {
                 slowestMillis = Math.max(slowestMillis, millis);
+                slowestLastThreadMillis = Math.max(slowestLastThreadMillis, lastMillis);
             } else {
                 slowestStartMillis = Math.max(slowestStartMillis, millis);
             }

@@ -64,6 +64,7 @@ final class ManyFailingDisksIT {
             counts.put("calls of a join", (long) ended);
             recordStopTime(joins.slowestMillis());
             counts.put("most ms until a start was given up", joins.slowestStartMillis());
+            counts.put("most ms until the last thread was gone", joins.slowestLastThreadMillis());
         }
         RealProcessRow.FAILING_DISKS.publish(System.nanoTime() - startNanos, counts);
     }

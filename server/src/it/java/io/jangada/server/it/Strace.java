@@ -68,13 +68,28 @@ final class Strace {
     }
 
     /**
-     * Returns the time from the first injected failure to the process's exit, from a trace with
-     * {@code -ttt}.
+     * Returns the time from the first injected failure until the process exits with an error, from
+     * a trace with {@code -ttt}. The exit kills all threads at once, so the first one to report the
+     * status marks it. A thread that ends by itself reports 0.
      */
     static long millisToExit(String trace) {
+        return millisToThreadExits(trace).getFirst();
+    }
+
+    /**
+     * Like {@link #millisToExit}, until the last traced thread is gone. That includes the kernel's
+     * wait for a thread in an fsync, which cannot be interrupted, and the freeing of memory.
+     */
+    static long millisToLastThreadExit(String trace) {
+        return millisToThreadExits(trace).getLast();
+    }
+
+    private static List<Long> millisToThreadExits(String trace) {
         double failed = times(trace, ".*\\(INJECTED\\).*").getFirst();
-        double ended = times(trace, "\\+\\+\\+ exited with .*").getLast();
-        return Math.round(1000 * (ended - failed));
+        String afterFailure = trace.substring(trace.indexOf(INJECTED));
+        return times(afterFailure, "\\+\\+\\+ exited with [1-9].*").stream()
+                .map(exited -> Math.round(1000 * (exited - failed)))
+                .toList();
     }
 
     /**
