@@ -255,7 +255,7 @@ final class SimHost<R> {
                         lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
         Config config = world.config(id);
         queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
-        if (world.durableHost(this) != null) {
+        if (world.canRaiseClusterVersion()) {
             queueLimits = queueLimits.withReadsReserve();
         }
         agents.clear();

@@ -438,6 +438,10 @@ public final class World<R> {
                 of -> setup.changes() ? (int) (of.value() % 4) : 0);
     }
 
+    boolean canRaiseClusterVersion() {
+        return upgrade != null || advertisements != null;
+    }
+
     /** Returns the versions of the process that {@code host} is starting. */
     VersionSupport versionsAtStart(SimHost<R> host) {
         if (upgrade != null) {
