@@ -24,12 +24,13 @@ public enum RealProcessRow {
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d writes and fsyncs of a joining member and %,d of the log under load each failed once; a running member stopped within %,d ms, a starting member within %,d ms; 0 writes acknowledged afterwards, 0 lost"
+            return "%,d writes and fsyncs of a joining member and %,d of the log under load each failed once; a running member stopped within %,d ms, a starting member within %,d ms; the last thread of a member that stopped while joining was gone within %,d ms; 0 writes acknowledged afterwards, 0 lost"
                     .formatted(
                             count(counts, "calls of a join"),
                             count(counts, "calls of a journal"),
                             count(counts, "most ms until the end"),
-                            count(counts, "most ms until a start was given up"));
+                            count(counts, "most ms until a start was given up"),
+                            count(counts, "most ms until the last thread was gone"));
         }
     },
     POWER_CUTS(27, "power cuts on ext4 and xfs under load") {
