@@ -79,7 +79,7 @@ class OverloadIT {
             OverloadResult result, GreedyClients greedy, WatchingClients watching) {
         return Map.of(
                 "percent of the peak",
-                Math.round(100 * share(result, 2)),
+                (long) Math.floor(100 * share(result, 2)),
                 "refused",
                 result.rows().getLast().counts().rejected(),
                 "MiB resident",
