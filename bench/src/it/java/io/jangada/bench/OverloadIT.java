@@ -2,8 +2,10 @@ package io.jangada.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.bench.OverloadBench.LoadLevel;
-import io.jangada.bench.OverloadBench.OverloadResult;
+import static java.util.Map.entry;
+
+import io.jangada.bench.OpenLoopLoad.RunCounts;
+import io.jangada.bench.OverloadResult.LoadLevel;
 import io.jangada.sim.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,12 +29,14 @@ class OverloadIT {
     /** Several times the calls' deadline, so that a collapse has time to show. */
     private static final double SECONDS = 20;
 
+    private static final int ROUNDS = Integer.getInteger("it.rounds", 1);
+
     private static final double TWICE_THE_HEAP = 2.0 * (512 << 20);
 
     @Test
     void keepsGoodputAndRejectsExcessUnderTenfoldLoad() throws IOException {
         Path run = RunDirectory.createUnder(Path.of("target", "overload"));
-        OverloadBench bench = new OverloadBench(SECONDS, List.of(1.0, 4.0, 10.0));
+        OverloadBench bench = new OverloadBench(SECONDS, List.of(1.0, 4.0, 10.0), ROUNDS);
         GreedyClients greedy = new GreedyClients();
         WatchingClients watching = new WatchingClients();
         long startNanos = System.nanoTime();
@@ -44,18 +49,22 @@ class OverloadIT {
 
         System.out.print(OverloadResult.header() + result.table());
         Set<Long> terms = new TreeSet<>();
-        for (LoadLevel row : result.rows()) {
-            terms.addAll(row.counts().terms());
-            assertThat(row.counts().recordFailure().keySet())
-                    .as("other failures at %s times the peak", row.multiple())
+        for (LoadLevel level : result.levels()) {
+            terms.addAll(level.total().terms());
+            assertThat(level.total().recordFailure().keySet())
+                    .as("other failures at %s times the capacity", level.multiple())
                     .isSubsetOf("deadline exceeded", "UNAVAILABLE: " + OpenLoopLoad.BEHIND);
         }
         assertThat(terms).as("terms seen (no leader change)").hasSize(1);
-        assertThat(share(result, 1)).as("share of the peak at 4 times the load").isGreaterThan(0.5);
-        assertThat(share(result, 2))
-                .as("share of the peak at 10 times the load")
-                .isGreaterThan(0.5);
-        assertThat(result.rows().getLast().counts().rejected()).isPositive();
+        RunCounts fourfold = result.levels().get(1).total();
+        RunCounts tenfold = result.levels().getLast().total();
+        assertThat(result.percentOfPeak(fourfold))
+                .as("goodput at fourfold load")
+                .isGreaterThanOrEqualTo(50);
+        assertThat(result.percentOfPeak(tenfold))
+                .as("goodput at tenfold load")
+                .isGreaterThanOrEqualTo(50);
+        assertThat(tenfold.rejected()).isPositive();
         assertThat(greedy.puts()).isPositive();
         assertThat(greedy.rejected()).isPositive();
         assertThat(watching.changes()).isPositive();
@@ -77,29 +86,20 @@ class OverloadIT {
 
     private static Map<String, Long> counts(
             OverloadResult result, GreedyClients greedy, WatchingClients watching) {
-        return Map.of(
-                "percent of the peak",
-                (long) Math.floor(100 * share(result, 2)),
-                "refused",
-                result.rows().getLast().counts().rejected(),
-                "MiB resident",
-                result.residentBytes() >> 20,
-                "huge values",
-                greedy.puts(),
-                "answers not read",
-                greedy.unreadRequests(),
-                "watches",
-                (long) WatchingClients.WATCHES,
-                "changes heard",
-                watching.changes());
-    }
-
-    /** Overload makes larger batches, so its goodput can exceed the closed-loop peak. */
-    private static double share(OverloadResult result, int row) {
-        double best = result.peak();
-        for (LoadLevel level : result.rows()) {
-            best = Math.max(best, level.counts().goodput());
-        }
-        return result.rows().get(row).counts().goodput() / best;
+        LoadLevel tenfold = result.levels().getLast();
+        LongSummaryStatistics percents =
+                tenfold.windows().stream().mapToLong(result::percentOfPeak).summaryStatistics();
+        return Map.ofEntries(
+                entry("rounds", percents.getCount()),
+                entry("percent of the peak", result.percentOfPeak(tenfold.total())),
+                entry("percent in the worst round", percents.getMin()),
+                entry("percent in the best round", percents.getMax()),
+                entry("percent offered", (long) (100 * tenfold.total().offered() / result.peak())),
+                entry("refused", tenfold.total().rejected()),
+                entry("MiB resident", result.residentBytes() >> 20),
+                entry("huge values", greedy.puts()),
+                entry("answers not read", greedy.unreadRequests()),
+                entry("watches", (long) WatchingClients.WATCHES),
+                entry("changes heard", watching.changes()));
     }
 }

@@ -19,6 +19,7 @@ import io.jangada.api.etcdserverpb.TxnResponse;
 import org.HdrHistogram.ConcurrentHistogram;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -79,6 +80,25 @@ final class OpenLoopLoad implements AutoCloseable {
 
         double goodput() {
             return done / seconds;
+        }
+
+        /** Adds up two runs. Each percentile is the higher of the two. */
+        RunCounts plus(RunCounts other) {
+            TreeMap<String, Long> failures = new TreeMap<>(recordFailure);
+            other.recordFailure.forEach(
+                    (status, count) -> failures.merge(status, count, Long::sum));
+            Set<Long> allTerms = new HashSet<>(terms);
+            allTerms.addAll(other.terms);
+            return new RunCounts(
+                    seconds + other.seconds,
+                    sent + other.sent,
+                    unsent + other.unsent,
+                    done + other.done,
+                    rejected + other.rejected,
+                    failures,
+                    allTerms,
+                    Math.max(p50Micros, other.p50Micros),
+                    Math.max(p99Micros, other.p99Micros));
         }
     }
 

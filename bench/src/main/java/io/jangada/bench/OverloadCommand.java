@@ -32,7 +32,7 @@ final class OverloadCommand implements Callable<Integer> {
             names = "--times",
             paramLabel = "N",
             split = ",",
-            description = "Loads to offer, as multiples of the peak (default: 1,2,4,10).")
+            description = "Loads to offer, as multiples of the capacity (default: 1,2,4,10).")
     List<Double> times = OverloadBench.DEFAULT_MULTIPLES;
 
     @Option(names = "--without-etcd", description = "Measure only Jangada.")
@@ -43,8 +43,8 @@ final class OverloadCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Path run = folder.create();
-        OverloadBench bench = new OverloadBench(seconds, times);
-        StringBuilder table = new StringBuilder(OverloadBench.OverloadResult.header());
+        OverloadBench bench = new OverloadBench(seconds, times, 1);
+        StringBuilder table = new StringBuilder(OverloadResult.header());
         for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
             if (product == ProcessCluster.ServerProduct.JANGADA || !withoutEtcd) {
                 table.append(bench.run(product, run).table());

@@ -1,0 +1,97 @@
+package io.jangada.bench;
+
+import io.jangada.bench.OpenLoopLoad.RunCounts;
+
+import java.util.List;
+
+/**
+ * What {@link OverloadBench} measured for one product.
+ *
+ * @param capacity the best closed-loop measurement before the rounds, in transactions per second;
+ *     the offered loads are multiples of it
+ * @param closedLoop the closed-loop measurement of each round
+ * @param residentBytes the highest peak resident memory of any member
+ */
+record OverloadResult(
+        String product,
+        double capacity,
+        List<RunCounts> closedLoop,
+        List<LoadLevel> levels,
+        long residentBytes) {
+    private static final String LINE = "%-8s %6s %9s %9s %8s %10s %9s %8s %8s %6s%n";
+
+    /**
+     * A load that reaches less than this fraction of its intended rate is marked with an asterisk.
+     */
+    private static final double OFFERED_FRACTION_MIN = 0.95;
+
+    /** An offered load, as a multiple of the capacity, and its measurement in each round. */
+    record LoadLevel(double multiple, List<RunCounts> windows) {
+        RunCounts total() {
+            return sum(windows);
+        }
+    }
+
+    private static RunCounts sum(List<RunCounts> windows) {
+        return windows.stream().reduce(RunCounts::plus).orElseThrow();
+    }
+
+    /**
+     * Returns the highest goodput of any load, averaged over the rounds. It need not be that of the
+     * closed loop, because overload makes larger batches.
+     */
+    double peak() {
+        return levels.stream()
+                .mapToDouble(level -> level.total().goodput())
+                .reduce(sum(closedLoop).goodput(), Math::max);
+    }
+
+    /** Returns a goodput as a percentage of the peak, rounded down. */
+    long percentOfPeak(RunCounts counts) {
+        return (long) (100 * (counts.goodput() / peak()));
+    }
+
+    static String header() {
+        return LINE.formatted(
+                "",
+                "load",
+                "offered/s",
+                "done/s",
+                "of peak",
+                "rejected/s",
+                "failed/s",
+                "p50 ms",
+                "p99 ms",
+                "terms");
+    }
+
+    String table() {
+        StringBuilder table = new StringBuilder(line("closed", sum(closedLoop)));
+        for (LoadLevel level : levels) {
+            RunCounts total = level.total();
+            boolean keptUp = total.offered() >= OFFERED_FRACTION_MIN * level.multiple * capacity;
+            table.append(
+                    line(
+                            BenchOutput.formatNumber("%.0f", level.multiple) + (keptUp ? "" : "*"),
+                            total));
+        }
+        return table
+                + "%s: at most %d MiB resident in one member%n"
+                        .formatted(product, residentBytes >> 20);
+    }
+
+    private String line(String load, RunCounts counts) {
+        long failed = counts.recordFailure().values().stream().mapToLong(each -> each).sum();
+        return LINE.formatted(
+                product,
+                load,
+                BenchOutput.formatNumber("%.0f", counts.offered()),
+                BenchOutput.formatNumber("%.0f", counts.goodput()),
+                percentOfPeak(counts) + " %",
+                BenchOutput.formatNumber("%.0f", counts.rejected() / counts.seconds()),
+                BenchOutput.formatNumber("%.0f", failed / counts.seconds()),
+                BenchOutput.formatNumber("%.1f", counts.p50Micros() / 1e3),
+                BenchOutput.formatNumber("%.1f", counts.p99Micros() / 1e3),
+                counts.terms().size());
+    }
+}
