@@ -75,14 +75,20 @@ public enum RealProcessRow {
     OVERLOAD(29, "tenfold load, clients that do not read responses, 10,000 watches, huge values") {
         @Override
         boolean passed(Map<String, Long> counts) {
-            return count(counts, "percent of the peak") >= 80 && count(counts, "watches") >= 10_000;
+            return count(counts, "rounds") >= 5
+                    && count(counts, "percent offered") >= 950
+                    && count(counts, "percent of the peak") >= 80
+                    && count(counts, "watches") >= 10_000;
         }
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d %% of peak goodput at tenfold load, alongside %,d values of 1.5 MiB and %,d unread responses; %,d transactions rejected, no leader change, at most %,d MiB resident in a member with a 512 MiB heap; %,d watches received all %,d changes"
+            return "%,d %% of peak goodput at tenfold load (the mean of %,d rounds, which gave %,d to %,d %%), alongside %,d values of 1.5 MiB and %,d unread responses; %,d transactions rejected, no leader change, at most %,d MiB resident in a member with a 512 MiB heap; %,d watches received all %,d changes"
                     .formatted(
                             count(counts, "percent of the peak"),
+                            count(counts, "rounds"),
+                            count(counts, "percent in the worst round"),
+                            count(counts, "percent in the best round"),
                             count(counts, "huge values"),
                             count(counts, "answers not read"),
                             count(counts, "refused"),
