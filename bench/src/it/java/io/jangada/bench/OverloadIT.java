@@ -16,11 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Scoreboard row 29: members that share one CPU and are offered ten times their peak load keep most
+ * Scoreboard row 29: members that share one CPU and are offered ten times their capacity keep most
  * of their goodput and clearly reject the rest. Meanwhile other clients put maximum-size values or
  * never read responses, and 10,000 watches must miss no event.
  */
@@ -48,23 +46,13 @@ class OverloadIT {
                         cluster -> startBackgroundClients(cluster, greedy, watching));
 
         System.out.print(OverloadResult.header() + result.table());
-        Set<Long> terms = new TreeSet<>();
-        for (LoadLevel level : result.levels()) {
-            terms.addAll(level.total().terms());
-            assertThat(level.total().recordFailure().keySet())
-                    .as("other failures at %s times the capacity", level.multiple())
-                    .isSubsetOf("deadline exceeded", "UNAVAILABLE: " + OpenLoopLoad.BEHIND);
-        }
-        assertThat(terms).as("terms seen (no leader change)").hasSize(1);
-        RunCounts fourfold = result.levels().get(1).total();
-        RunCounts tenfold = result.levels().getLast().total();
-        assertThat(result.percentOfPeak(fourfold))
-                .as("goodput at fourfold load")
-                .isGreaterThanOrEqualTo(50);
-        assertThat(result.percentOfPeak(tenfold))
-                .as("goodput at tenfold load")
-                .isGreaterThanOrEqualTo(50);
-        assertThat(tenfold.rejected()).isPositive();
+        RunCounts all = result.total();
+        assertThat(all.recordFailure().keySet())
+                .as("failures other than rejections")
+                .isSubsetOf("deadline exceeded", "UNAVAILABLE: " + OpenLoopLoad.BEHIND);
+        assertThat(all.terms()).as("terms seen (no leader change)").hasSize(1);
+        assertThat(result.worstToBestRatio()).as("worst goodput over best").isGreaterThan(0.5);
+        assertThat(result.levels().getLast().total().rejected()).isPositive();
         assertThat(greedy.puts()).isPositive();
         assertThat(greedy.rejected()).isPositive();
         assertThat(watching.changes()).isPositive();
@@ -88,7 +76,7 @@ class OverloadIT {
             OverloadResult result, GreedyClients greedy, WatchingClients watching) {
         LoadLevel tenfold = result.levels().getLast();
         LongSummaryStatistics percents =
-                tenfold.windows().stream().mapToLong(result::percentOfPeak).summaryStatistics();
+                tenfold.runs().stream().mapToLong(result::percentOfPeak).summaryStatistics();
         return Map.ofEntries(
                 entry("rounds", percents.getCount()),
                 entry("percent of the peak", result.percentOfPeak(tenfold.total())),

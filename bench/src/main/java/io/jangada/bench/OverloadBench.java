@@ -78,7 +78,7 @@ final class OverloadBench {
                     BenchOutput.progress("round %d of %d".formatted(round, rounds));
                     closedLoop.add(saturate(load));
                     for (LoadLevel level : levels) {
-                        level.windows().add(offer(load, level.multiple(), capacity));
+                        level.runs().add(offer(load, level.multiple(), capacity));
                     }
                 }
             }

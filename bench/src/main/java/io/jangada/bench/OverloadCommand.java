@@ -14,11 +14,13 @@ import java.util.concurrent.Callable;
         name = "overload",
         mixinStandardHelpOptions = true,
         description = {
-            "Measures goodput when a cluster is offered up to ten times its peak load.",
+            "Measures goodput when a cluster is offered up to ten times its capacity.",
             "Transactions of 100 puts of 32 bytes go to three members at a fixed rate,",
             "regardless of responses, each with a deadline of 5 seconds. All members share",
             "CPU 0, so this needs taskset and at least two CPUs. A * marks a row in which the",
-            "sender could not keep up the rate. All acknowledged transactions are read back."
+            "sender could not keep up the rate. All acknowledged transactions are read back.",
+            "The capacity is the best goodput of 64 closed-loop clients. The row \"closed\"",
+            "measures them once more, and the peak is the highest goodput of any row."
         })
 final class OverloadCommand implements Callable<Integer> {
     @Option(

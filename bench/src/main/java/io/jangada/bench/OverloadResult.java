@@ -2,7 +2,9 @@ package io.jangada.bench;
 
 import io.jangada.bench.OpenLoopLoad.RunCounts;
 
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What {@link OverloadBench} measured for one product.
@@ -26,14 +28,14 @@ record OverloadResult(
     private static final double OFFERED_FRACTION_MIN = 0.95;
 
     /** An offered load, as a multiple of the capacity, and its measurement in each round. */
-    record LoadLevel(double multiple, List<RunCounts> windows) {
+    record LoadLevel(double multiple, List<RunCounts> runs) {
         RunCounts total() {
-            return sum(windows);
+            return sum(runs);
         }
     }
 
-    private static RunCounts sum(List<RunCounts> windows) {
-        return windows.stream().reduce(RunCounts::plus).orElseThrow();
+    private static RunCounts sum(List<RunCounts> runs) {
+        return runs.stream().reduce(RunCounts::plus).orElseThrow();
     }
 
     /**
@@ -49,6 +51,27 @@ record OverloadResult(
     /** Returns a goodput as a percentage of the peak, rounded down. */
     long percentOfPeak(RunCounts counts) {
         return (long) (100 * (counts.goodput() / peak()));
+    }
+
+    /** Adds up the measurements of all rounds and loads. */
+    RunCounts total() {
+        return sum(allRuns());
+    }
+
+    /**
+     * Divides the lowest goodput of a single measurement by the highest, or by the capacity if that
+     * is higher. This shows a collapse in one round and a lasting loss, which the means can hide.
+     */
+    double worstToBestRatio() {
+        DoubleSummaryStatistics goodputs =
+                allRuns().stream().mapToDouble(RunCounts::goodput).summaryStatistics();
+        return goodputs.getMin() / Math.max(capacity, goodputs.getMax());
+    }
+
+    private List<RunCounts> allRuns() {
+        return Stream.concat(
+                        closedLoop.stream(), levels.stream().flatMap(level -> level.runs.stream()))
+                .toList();
     }
 
     static String header() {

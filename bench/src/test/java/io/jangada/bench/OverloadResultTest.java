@@ -18,7 +18,7 @@ class OverloadResultTest {
 
     @Test
     void peakIsTheMeanOfTheRoundsNotTheBestRound() {
-        OverloadResult result = result(windows(700, 1100), new LoadLevel(10, windows(800, 820)));
+        OverloadResult result = result(runs(700, 1100), new LoadLevel(10, runs(800, 820)));
 
         assertThat(result.peak()).isEqualTo(900);
         assertThat(result.percentOfPeak(result.levels().getFirst().total())).isEqualTo(90);
@@ -27,10 +27,7 @@ class OverloadResultTest {
     @Test
     void overloadThatBeatsTheClosedLoopSetsThePeak() {
         OverloadResult result =
-                result(
-                        windows(500),
-                        new LoadLevel(4, windows(1000)),
-                        new LoadLevel(10, windows(600)));
+                result(runs(500), new LoadLevel(4, runs(1000)), new LoadLevel(10, runs(600)));
 
         assertThat(result.percentOfPeak(result.levels().getFirst().total())).isEqualTo(100);
         assertThat(result.percentOfPeak(result.levels().getLast().total())).isEqualTo(60);
@@ -38,19 +35,31 @@ class OverloadResultTest {
 
     @Test
     void percentageIsRoundedDown() {
-        OverloadResult result = result(windows(1000), new LoadLevel(10, windows(799)));
+        OverloadResult result = result(runs(1000), new LoadLevel(10, runs(799)));
 
         assertThat(result.percentOfPeak(result.levels().getFirst().total())).isEqualTo(79);
         assertThat(result.table()).contains(" 79 %");
     }
 
     @Test
+    void collapseInOneRoundShowsInTheWorstToBestRatio() {
+        OverloadResult result = result(runs(1000, 1000), new LoadLevel(10, runs(2000, 100)));
+
+        assertThat(result.worstToBestRatio()).isEqualTo(0.05);
+    }
+
+    @Test
+    void lastingLossShowsAgainstTheCapacity() {
+        OverloadResult result = result(runs(400, 300), new LoadLevel(10, runs(400, 400)));
+
+        assertThat(result.worstToBestRatio()).isEqualTo(0.3);
+        assertThat(result.total().done()).isEqualTo(1500);
+    }
+
+    @Test
     void tableMarksALoadThatTheSenderDidNotReach() {
         OverloadResult result =
-                result(
-                        windows(1000),
-                        new LoadLevel(4, windows(900)),
-                        new LoadLevel(10, windows(900)));
+                result(runs(1000), new LoadLevel(4, runs(900)), new LoadLevel(10, runs(900)));
 
         assertThat(result.table()).contains(" 4 ", " 10* ").doesNotContain("4*");
     }
@@ -89,8 +98,8 @@ class OverloadResultTest {
         return new OverloadResult("jangada", CAPACITY, closedLoop, List.of(levels), 0);
     }
 
-    /** Returns one window of a second for each goodput, with 4,000 requests sent in it. */
-    private static List<RunCounts> windows(long... goodputs) {
+    /** Returns one run of a second for each goodput, with 4,000 requests sent in it. */
+    private static List<RunCounts> runs(long... goodputs) {
         return LongStream.of(goodputs)
                 .mapToObj(done ->
                         new RunCounts(1, 4000, 0, done, 0, new TreeMap<>(), Set.of(2L), 0, 0))

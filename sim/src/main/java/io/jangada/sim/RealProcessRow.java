@@ -75,6 +75,7 @@ public enum RealProcessRow {
     OVERLOAD(29, "tenfold load, clients that do not read responses, 10,000 watches, huge values") {
         @Override
         boolean passed(Map<String, Long> counts) {
+            // The sender may fall 5 % short of ten times the peak.
             return count(counts, "rounds") >= 5
                     && count(counts, "percent offered") >= 950
                     && count(counts, "percent of the peak") >= 80

@@ -235,6 +235,26 @@ final class ScoreboardTest {
                 .contains("(7 ext4 and 8 xfs disks in all); 9 puts ");
     }
 
+    @Test
+    void overloadRowFailsJustBelowEachOfItsLimits() {
+        Map<String, Long> limits =
+                Map.of(
+                        "rounds",
+                        5L,
+                        "percent offered",
+                        950L,
+                        "percent of the peak",
+                        80L,
+                        "watches",
+                        10_000L);
+        assertThat(RealProcessRow.OVERLOAD.passed(limits)).isTrue();
+        for (String name : limits.keySet()) {
+            Map<String, Long> counts = new TreeMap<>(limits);
+            counts.put(name, limits.get(name) - 1);
+            assertThat(RealProcessRow.OVERLOAD.passed(counts)).as(name).isFalse();
+        }
+    }
+
     /** Otherwise one result would overwrite the other. */
     @Test
     void realProcessRowThatIsAlsoSimulatedHasOwnLine() {
