@@ -110,8 +110,44 @@ public final class Member<R> {
     private final SessionProposer<R> sessions;
 
     /**
-     * Assembles a member from the state that {@code storage} recovered. It does not start {@code
-     * transport}; the caller does that with {@link #receiver}.
+     * Assembles the member that {@link Node} and the simulator run: with fast failover, the rules
+     * of {@link Raft#withShortcuts} and {@link ScrubPolicy#DEFAULT}. Its applier wakes the driver
+     * only if the driver waits, so {@link #status} may show an applied index that is one tick old.
+     *
+     * <p>It does not start {@code transport}; the caller does that with {@link #receiver}.
+     */
+    public static <R> Member<R> assemble(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Wakes wakes,
+            Instruments instruments,
+            VersionSupport versions) {
+        Member<R> member =
+                new Member<>(
+                        config,
+                        storage,
+                        machine,
+                        transport,
+                        clock,
+                        chance,
+                        stop,
+                        wakes,
+                        instruments,
+                        versions,
+                        true);
+        member.stopRoutineWakes();
+        member.setScrubPolicy(ScrubPolicy.DEFAULT);
+        return member;
+    }
+
+    /**
+     * Creates a bare member, which has nothing of what {@link #assemble} turns on. It does not
+     * start {@code transport}; the caller does that with {@link #receiver}.
      */
     public Member(
             Config config,
@@ -138,11 +174,11 @@ public final class Member<R> {
     }
 
     /**
-     * Assembles a member that supports and allows the given cluster versions.
+     * Creates a bare member that supports and allows the given cluster versions.
      *
      * @param shortcuts whether the member follows the rules of {@link Raft#withShortcuts}, and
-     *     replaces a leader early whose connections have closed. {@link Node} passes true, and the
-     *     other constructor false. The members of a cluster may differ in this
+     *     replaces a leader early whose connections have closed. {@link #assemble} passes true, and
+     *     the other constructor false. The members of a cluster may differ in this
      */
     public Member(
             Config config,

@@ -253,7 +253,7 @@ public final class Node<R> implements AutoCloseable {
             disk.put(lane, new WakeSignal());
         }
         Member<R> member =
-                new Member<>(
+                Member.assemble(
                         config,
                         storage,
                         machine,
@@ -263,10 +263,7 @@ public final class Node<R> implements AutoCloseable {
                         stop,
                         new Member.Wakes(driver, apply, snapshot, lane -> raise(disk, lane)),
                         new Member.Instruments(Probes.NONE, events),
-                        versions,
-                        true);
-        member.stopRoutineWakes();
-        member.setScrubPolicy(ScrubPolicy.DEFAULT);
+                        versions);
         PartThreads threads = new PartThreads("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->
                 threads.start(
