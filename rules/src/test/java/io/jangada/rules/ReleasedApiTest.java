@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,44 +15,43 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
-/** Checks that programs written against the last release still compile and link. */
+/** Checks that programs written against any release still compile and link. */
 final class ReleasedApiTest {
-    /** The {@link ApiSnapshot} of commit fb7e8d82. */
-    private static final String RELEASE = "rules/src/test/resources/api-0.4.0.jar";
+    private static final Pattern INTERNAL = Pattern.compile("\\.(internal|cli)\\.");
 
     /** What a program needs to run its own state machine in the simulator. */
     private static final Pattern SIMULATOR_API =
             Pattern.compile(
                     "io\\.jangada\\.sim\\.(world\\.(Workload|Cluster|Answer|World|Setup|Trouble)"
                             + "|seed\\.(Draw|Family|Scene)|check\\.Violation|chance\\.Choice"
-                            + "|disk\\.SimDisk)(\\$.*)?");
-
-    private static final List<String> MODULES_ADDED_SINCE_RELEASE =
-            List.of("embedded", "micrometer", "rocksdb");
+                            + "|disk\\.SimDisk|testkit\\.\\w+)(\\$.*)?");
 
     @TempDir private Path folder;
 
-    @Test
-    void keepsThePublicApiOfTheRelease() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0"})
+    void keepsThePublicApiOfTheRelease(String release) throws IOException {
         Path current =
                 ApiSnapshot.write(
                         ApiSnapshot.classFolders(ProjectModule.root()),
                         folder.resolve("current.jar"));
 
         List<String> breaks =
-                ApiComparison.breaks(
-                        ProjectModule.root().resolve(RELEASE),
-                        current,
-                        ReleasedApiTest::isPromised);
+                ApiComparison.breaks(snapshotOf(release), current, ReleasedApiTest::isPromised);
 
         assertThat(breaks).isEmpty();
+    }
+
+    /** The {@link ApiSnapshot} of 0.4.0 is of commit fb7e8d82, and that of 0.5.0 of 7651c052. */
+    private static Path snapshotOf(String release) {
+        return ProjectModule.root().resolve("rules/src/test/resources/api-" + release + ".jar");
     }
 
     private static boolean isPromised(String type) {
         // The trace formatter in io.jangada.words is shipped only as a part of the simulator.
         boolean simulator =
                 type.startsWith("io.jangada.sim.") || type.startsWith("io.jangada.words.");
-        return !simulator || SIMULATOR_API.matcher(type).matches();
+        return simulator ? SIMULATOR_API.matcher(type).matches() : !INTERNAL.matcher(type).find();
     }
 
     @Test
@@ -59,16 +59,13 @@ final class ReleasedApiTest {
         Path unrelated = snapshot("unrelated", "class A {}");
 
         String breaks =
-                ApiComparison.breaks(
-                                ProjectModule.root().resolve(RELEASE),
-                                unrelated,
-                                ReleasedApiTest::isPromised)
+                ApiComparison.breaks(snapshotOf("0.5.0"), unrelated, ReleasedApiTest::isPromised)
                         .toString();
 
         assertThat(ApiSnapshot.LIBRARY_MODULES)
-                .filteredOn(module -> !MODULES_ADDED_SINCE_RELEASE.contains(module))
                 .allMatch(module -> breaks.contains("io.jangada." + module + "."));
         assertThat(breaks.contains("io.jangada.sim.world.Workload: CLASS_REMOVED")).isTrue();
+        assertThat(breaks.contains("io.jangada.sim.testkit.Simulation: CLASS_REMOVED")).isTrue();
     }
 
     @ParameterizedTest
