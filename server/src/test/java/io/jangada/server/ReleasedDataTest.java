@@ -11,9 +11,11 @@ import io.jangada.client.Lease;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -25,20 +27,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Reads back a data directory and a backup that 0.4.0 (fb7e8d82) wrote. The directory's snapshot
- * holds the users, lease 17 and the history up to a compaction at revision 3. Lease 18, the last
- * puts and the command that enables authentication are only in its log.
+ * Reads back the data directories and backups that 0.4.0 (fb7e8d82) and 0.5.0 (7651c052) wrote, all
+ * with the same content. A directory's snapshot or store holds the users, lease 17 and the history
+ * up to a compaction at revision 3. Lease 18, the last puts and the command that enables
+ * authentication are only in its log.
  */
 final class ReleasedDataTest {
-    private static final Path FIXTURE = Path.of("src/test/resources/server-0.4.0.zip");
-
     @TempDir private Path folder;
-    private String peerUrl;
+    private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
 
-    @BeforeEach
-    void unpack() throws IOException {
-        peerUrl = "http://127.0.0.1:" + FreePorts.free();
-        try (FileSystem zip = FileSystems.newFileSystem(FIXTURE);
+    private void unpack(String release) throws IOException {
+        Path fixture = Path.of("src/test/resources/server-" + release + ".zip");
+        try (FileSystem zip = FileSystems.newFileSystem(fixture);
                 Stream<Path> entries = Files.walk(zip.getPath(""))) {
             for (Path entry : entries.skip(1).toList()) {
                 Files.copy(entry, folder.resolve(entry.toString()));
@@ -47,7 +47,8 @@ final class ReleasedDataTest {
     }
 
     @Test
-    void opensTheDataDirectory() throws Exception {
+    void opensADirectoryOfVersion1() throws Exception {
+        unpack("0.4.0");
         assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
         assertComplete(folder.resolve("a"), 32, "--max-cluster-version=1");
         assertThat(folder.resolve("a/store")).doesNotExist();
@@ -55,19 +56,34 @@ final class ReleasedDataTest {
 
     @Test
     void movesTheDataDirectorysStoreToDisk() throws Exception {
+        unpack("0.4.0");
         assertComplete(folder.resolve("a"), 32);
         assertThat(folder.resolve("a/store")).isDirectoryContaining("glob:**/engine-*");
         assertComplete(folder.resolve("a"), 33);
     }
 
-    @Test
-    void restoresTheBackup() throws Exception {
+    /** The member of "a" was killed. "unstarted" was restored from a backup and has never run. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "unstarted"})
+    void opensADirectoryOfVersion2(String name) throws Exception {
+        unpack("0.5.0");
+        Path data = folder.resolve(name);
+
+        assertThat(CommandResult.run("verify", data.toString()).out()).endsWith("sound\n");
+        assertComplete(data, 32);
+        assertComplete(data, 33);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.4.0, backup.db", "0.5.0, backup.db", "0.5.0, backup-etcd.db"})
+    void restoresTheBackup(String release, String file) throws Exception {
+        unpack(release);
         Path data = folder.resolve("restored");
         CommandResult result =
                 CommandResult.run(
                         "snapshot",
                         "restore",
-                        folder.resolve("backup.db").toString(),
+                        folder.resolve(file).toString(),
                         "--name=a",
                         "--data-dir=" + data,
                         "--initial-advertise-peer-urls=" + peerUrl,
