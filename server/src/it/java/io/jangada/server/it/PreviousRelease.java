@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,51 +13,60 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The server of the previous release, built from this repository's history. Its jars are kept under
+ * The server of an earlier release, built from this repository's history. Its jars are kept under
  * the root's {@code target}, so a clone builds them once.
  */
-final class PreviousRelease {
-    private static final String VERSION = "0.4.0";
-    private static final String COMMIT = "fb7e8d82a4036cdaa0525f030342b286383110da";
+enum PreviousRelease {
+    V0_4_0("0.4.0", "fb7e8d82a4036cdaa0525f030342b286383110da"),
+    V0_5_0("0.5.0", "7651c052f323c4c9904d56a79e63e76ce2f1923a");
 
-    /** Names a built checkout of the release, to use instead of building one. */
-    private static final String PROPERTY = "jangada.previousRelease";
+    /** With a version appended, names a built checkout to use instead of building one. */
+    private static final String PROPERTY = "jangada.release.";
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final String JAR = "server-" + VERSION + ".jar";
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
-    /** The directory with the server's jar and its {@code lib} directory. */
-    private final Path jars;
+    private final String version;
+    private final String commit;
+    private final String jar;
 
-    private PreviousRelease(Path jars) {
-        assertThat(jars.resolve(JAR)).as("the server of Jangada %s", VERSION).isRegularFile();
-        this.jars = jars;
+    PreviousRelease(String version, String commit) {
+        this.version = version;
+        this.commit = commit;
+        this.jar = "server-" + version + ".jar";
     }
 
-    /** Returns the release, and builds it first if this clone has not done so yet. */
-    static PreviousRelease get() throws IOException {
-        String checkout = System.getProperty(PROPERTY);
+    /** Returns the directory with the server's jar and {@code lib}, and builds them if needed. */
+    private Path jars() {
+        String checkout = System.getProperty(PROPERTY + version);
         if (checkout != null) {
-            return new PreviousRelease(Path.of(checkout, "server", "target").toAbsolutePath());
+            return Path.of(checkout, "server", "target").toAbsolutePath();
         }
-        Path cache = ROOT.resolve("target").resolve("release-" + COMMIT);
+        Path cache = ROOT.resolve("target").resolve("release-" + commit);
         if (!Files.isDirectory(cache)) {
-            build(cache);
+            TestProcess.require("git");
+            TestProcess.require("mvn");
+            try {
+                build(cache);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
         }
-        return new PreviousRelease(cache);
+        return cache;
     }
 
     /** Returns the command that runs {@code jangada ARGUMENTS} of this release. */
     List<String> command(String... arguments) {
-        String classPath = jars.resolve(JAR) + ":" + jars.resolve("lib") + "/*";
+        Path jars = jars();
+        assertThat(jars.resolve(jar)).as("the server of Jangada %s", version).isRegularFile();
+        String classPath = jars.resolve(jar) + ":" + jars.resolve("lib") + "/*";
         return JangadaCommand.main(classPath, List.of(), arguments);
     }
 
     /**
      * The cache appears in one rename, so an interrupted build is never taken for a finished one.
      */
-    private static void build(Path cache) throws IOException {
+    private void build(Path cache) throws IOException {
         Path work =
                 Files.createTempDirectory(Files.createDirectories(cache.getParent()), "release");
         try {
@@ -65,17 +75,17 @@ final class PreviousRelease {
             run(
                     work,
                     "cannot read Jangada %s (commit %s) from this repository's history; fetch it with `git fetch --unshallow`, or name a built checkout with -D%s=DIR"
-                            .formatted(VERSION, COMMIT, PROPERTY),
-                    List.of("git", "-C", ROOT.toString(), "archive", "--output", archive, COMMIT));
+                            .formatted(version, commit, PROPERTY + version),
+                    List.of("git", "-C", ROOT.toString(), "archive", "--output", archive, commit));
             run(
                     work,
                     "cannot unpack " + archive,
                     List.of("tar", "-xf", archive, "-C", sources.toString()));
-            run(work, "cannot build Jangada " + VERSION, maven(sources));
+            run(work, "cannot build Jangada " + version, maven(sources));
 
             Path built = sources.resolve("server").resolve("target");
             Path jars = Files.createDirectory(work.resolve("jars"));
-            Files.move(built.resolve(JAR), jars.resolve(JAR));
+            Files.move(built.resolve(jar), jars.resolve(jar));
             Files.move(built.resolve("lib"), jars.resolve("lib"));
             Files.move(jars, cache);
         } finally {

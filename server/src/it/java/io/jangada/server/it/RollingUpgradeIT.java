@@ -1,5 +1,8 @@
 package io.jangada.server.it;
 
+import static io.jangada.server.it.PreviousRelease.V0_4_0;
+import static io.jangada.server.it.PreviousRelease.V0_5_0;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +15,7 @@ import io.jangada.server.etcd.state.Version;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,11 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Upgrades three members of the real previous release one at a time, under load. One goes back, the
- * cluster version rises and the stores move to disk when the hold is lifted, and the previous
- * release is then refused.
- */
+/** Upgrades three members of each real earlier release one at a time, under load. One goes back. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("long")
 final class RollingUpgradeIT {
     private static final String HOLD = "--max-cluster-version=" + ClusterVersion.INITIAL;
@@ -41,25 +42,49 @@ final class RollingUpgradeIT {
     private final List<String> server = JangadaCommand.server(List.of());
 
     private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
-    private final PreviousRelease previous;
 
-    RollingUpgradeIT() throws IOException {
-        TestProcess.require("git");
-        TestProcess.require("mvn");
-        previous = PreviousRelease.get();
+    /**
+     * The cluster version rises and the stores move to disk when the hold is lifted, and 0.4.0 is
+     * then refused.
+     */
+    @Test
+    void upgradesFrom040AndGoesBackUntilTheVersionRises() throws Throwable {
+        runUnderLoad(
+                V0_4_0,
+                workload -> {
+                    mixReleases(V0_4_0, workload);
+                    finishWithTheHold(workload);
+                    goBackTo(V0_4_0, workload);
+                    liftTheHold(workload);
+                    refuse040();
+                });
     }
 
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void upgradesFrom050AndGoesBack() throws Throwable {
+        runUnderLoad(
+                V0_5_0,
+                workload -> {
+                    awaitStoresOnDisk();
+                    mixReleases(V0_5_0, workload);
+                    stop(2);
+                    startNew(2);
+                    goBackTo(V0_5_0, workload);
+                    stop(1);
+                    startNew(1);
+                    assertClusterVersion(2);
+                    workload.sendOtherCommands(1);
+                    workload.assertSameHashes();
+                });
+    }
+
     @SuppressWarnings("SystemOut")
-    void upgradesUnderLoadAndGoesBackUntilTheVersionRises() throws Exception {
+    private void runUnderLoad(PreviousRelease previous, ThrowingConsumer<UpgradeWorkload> steps)
+            throws Throwable {
         try {
             cluster.startAll(previous.command("server"));
             try (UpgradeWorkload workload = new UpgradeWorkload(cluster)) {
-                upgradeWithTheHold(workload);
-                goBackToThePreviousRelease(workload);
-                liftTheHold(workload);
-                refuseThePreviousRelease();
+                steps.accept(workload);
                 workload.stopAndAudit();
                 System.out.println(workload.summary());
             }
@@ -71,8 +96,8 @@ final class RollingUpgradeIT {
         }
     }
 
-    /** The old members hold the version, until the last one is replaced by one with the flag. */
-    private void upgradeWithTheHold(UpgradeWorkload workload) {
+    /** Leaves m0 and m1 on this build, and m2 on the previous release. */
+    private void mixReleases(PreviousRelease previous, UpgradeWorkload workload) {
         workload.sendOtherCommands(0);
 
         // A new member installs a snapshot of an old one, and follows an old leader.
@@ -80,7 +105,7 @@ final class RollingUpgradeIT {
         startNew(0);
         assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
         assertThat(status(0).jangadaVersion()).isEqualTo(Version.JANGADA);
-        assertThat(status(1).hasVersions()).isFalse();
+        assertThat(status(1).jangadaVersion()).isEqualTo(previous == V0_4_0 ? "" : "0.5.0");
         moveLeaderTo(1);
         workload.sendOtherCommands(0);
         workload.assertSameHashes();
@@ -89,15 +114,20 @@ final class RollingUpgradeIT {
         stop(1);
         startNew(1);
         stopUntilItNeedsASnapshot(2);
-        startPrevious(2);
+        startPrevious(previous, 2);
         assertThat(metric(2, "jangada_snapshots_restored_total")).isPositive();
         moveLeaderTo(0);
+        workload.sendOtherCommands(2);
+        workload.assertSameHashes();
+    }
+
+    /** The old members hold the version, until the last one is replaced by one with the flag. */
+    private void finishWithTheHold(UpgradeWorkload workload) {
         cluster.member(0)
                 .awaitLine("stays at 1: m2 (" + Long.toHexString(id(2)) + ") runs release 0.4.0");
         putLargeValue(0, PREVIOUS_VALUE_BYTES_MAX);
         assertThatThrownBy(() -> putLargeValue(0, LARGE_VALUE_BYTES))
                 .hasMessageContaining("too large");
-        workload.sendOtherCommands(2);
         workload.sendOtherCommands(1);
         workload.assertSameHashes();
 
@@ -108,7 +138,7 @@ final class RollingUpgradeIT {
     }
 
     /** The previous release reads the log, the snapshots and a backup that this build wrote. */
-    private void goBackToThePreviousRelease(UpgradeWorkload workload) throws IOException {
+    private void goBackTo(PreviousRelease previous, UpgradeWorkload workload) throws IOException {
         moveLeaderTo(1);
         workload.sendOtherCommands(1);
         awaitNewSnapshot(1);
@@ -121,7 +151,7 @@ final class RollingUpgradeIT {
         // A member replaces a snapshot that it cannot read, so its start alone would prove nothing.
         assertSucceeds(previous.command("verify", cluster.data(1).toString()));
 
-        startPrevious(1);
+        startPrevious(previous, 1);
         moveLeaderTo(1);
         workload.sendOtherCommands(0);
         workload.assertSameHashes();
@@ -138,30 +168,21 @@ final class RollingUpgradeIT {
 
         stop(2);
         startNew(2);
-        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-            int i = member;
-            Await.until(
-                    "the version rises on m" + i,
-                    () -> status(i).clusterVersion() == ClusterVersion.LATEST);
-            // A member that was behind receives a store on disk as a snapshot, and moves none.
-            Await.until(
-                    "the store of m" + i + " is on disk",
-                    () -> metric(i, "jangada_store_on_disk") == 1);
-        }
+        awaitStoresOnDisk();
         cluster.member(0).awaitLine("the cluster version rose from 1 to 2");
         putLargeValue(0, LARGE_VALUE_BYTES);
         workload.sendOtherCommands(1);
         workload.assertSameHashes();
     }
 
-    /** The previous release neither runs on a member's data nor joins, and it damages nothing. */
-    private void refuseThePreviousRelease() {
+    /** Release 0.4.0 neither runs on a member's data nor joins, and it damages nothing. */
+    private void refuse040() {
         awaitNewSnapshot(2);
         stop(2);
         TestProcess.ExitResult refused =
                 TestProcess.run(
                         cluster.directory(),
-                        cluster.command(2, cluster.data(2), previous.command("server")));
+                        cluster.command(2, cluster.data(2), V0_4_0.command("server")));
         assertThat(refused.status())
                 .as(refused.out())
                 .isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
@@ -170,7 +191,7 @@ final class RollingUpgradeIT {
 
         try (JoiningMember joiner = new JoiningMember("old", cluster.directory())) {
             long id = joiner.add(client, true).id();
-            joiner.start(previous.command("server"), cluster.initialCluster());
+            joiner.start(V0_4_0.command("server"), cluster.initialCluster());
             String reason =
                     "member %x is too old: the cluster is at version 2, but release 0.4.0 supports only cluster version 1"
                             .formatted(id);
@@ -184,6 +205,19 @@ final class RollingUpgradeIT {
         Client through = client.pinnedTo(cluster.endpoint(member));
         through.put("large", "x".repeat(bytes));
         through.delete("large");
+    }
+
+    private void awaitStoresOnDisk() {
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            int i = member;
+            Await.until(
+                    "the version rises on m" + i,
+                    () -> status(i).clusterVersion() == ClusterVersion.LATEST);
+            // A member that was behind receives a store on disk as a snapshot, and moves none.
+            Await.until(
+                    "the store of m" + i + " is on disk",
+                    () -> metric(i, "jangada_store_on_disk") == 1);
+        }
     }
 
     private void awaitNewSnapshot(int member) {
@@ -218,7 +252,7 @@ final class RollingUpgradeIT {
         start(member, command);
     }
 
-    private void startPrevious(int member) {
+    private void startPrevious(PreviousRelease previous, int member) {
         start(member, cluster.command(member, cluster.data(member), previous.command("server")));
     }
 
