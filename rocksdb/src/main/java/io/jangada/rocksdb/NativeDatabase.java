@@ -39,6 +39,7 @@ final class NativeDatabase implements AutoCloseable {
     final WriteOptions writing = new WriteOptions().setDisableWAL(true);
     final CompactRangeOptions compacting = new CompactRangeOptions();
 
+    private final NativePath nativePath;
     private final Map<Table, ColumnFamilyHandle> byTable = new EnumMap<>(Table.class);
 
     /** The number of uses in progress, plus {@link #CLOSING} once no new one may begin. */
@@ -52,7 +53,9 @@ final class NativeDatabase implements AutoCloseable {
         READ_ONLY
     }
 
-    private NativeDatabase(Path directory, RocksDB db, List<ColumnFamilyHandle> families) {
+    private NativeDatabase(
+            Path directory, NativePath nativePath, RocksDB db, List<ColumnFamilyHandle> families) {
+        this.nativePath = nativePath;
         this.directory = directory;
         this.db = db;
         this.families = families;
@@ -64,14 +67,16 @@ final class NativeDatabase implements AutoCloseable {
     static NativeDatabase open(Path directory, RocksDbOptions options, Mode mode) {
         List<ColumnFamilyHandle> families = new ArrayList<>();
         var settings = options.database(mode == Mode.CREATE);
-        String path = directory.toString();
+        NativePath nativePath = NativePath.of(directory);
+        String path = nativePath.text();
         try {
             RocksDB db =
                     mode == Mode.READ_ONLY
                             ? RocksDB.openReadOnly(settings, path, options.families(), families)
                             : RocksDB.open(settings, path, options.families(), families);
-            return new NativeDatabase(directory, db, List.copyOf(families));
+            return new NativeDatabase(directory, nativePath, db, List.copyOf(families));
         } catch (RocksDBException error) {
+            nativePath.close();
             throw RocksDbErrors.translate(directory, error);
         }
     }
@@ -121,6 +126,7 @@ final class NativeDatabase implements AutoCloseable {
         unused.join();
         families.forEach(ColumnFamilyHandle::close);
         db.close();
+        nativePath.close();
         reading.close();
         readingCached.close();
         writing.close();

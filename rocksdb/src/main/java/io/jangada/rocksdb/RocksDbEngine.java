@@ -242,8 +242,9 @@ final class RocksDbEngine implements StorageEngine {
         return owner.checkpoint(
                 target ->
                         callWhenSpaceIsFree(() -> {
-                            try (var source = org.rocksdb.Checkpoint.create(database.db)) {
-                                source.createCheckpoint(target.toString());
+                            try (NativePath path = NativePath.of(target);
+                                    var source = org.rocksdb.Checkpoint.create(database.db)) {
+                                source.createCheckpoint(path.text());
                             }
                         }),
                 this::record);
@@ -261,7 +262,7 @@ final class RocksDbEngine implements StorageEngine {
         }
         try {
             return database.db.getLiveFilesMetaData().stream()
-                    .map(table -> Path.of(directory().toString(), table.fileName()))
+                    .map(table -> directory().resolve(Path.of(table.fileName()).getFileName()))
                     .toList();
         } finally {
             database.release();

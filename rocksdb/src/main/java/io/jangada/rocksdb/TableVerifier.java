@@ -27,8 +27,9 @@ final class TableVerifier {
         try (Options options = new Options()) {
             options.setUseDirectReads(direct)
                     .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
-            try (SstFileReader reader = new SstFileReader(options)) {
-                reader.open(file.toString());
+            try (NativePath path = NativePath.of(file);
+                    SstFileReader reader = new SstFileReader(options)) {
+                reader.open(path.text());
                 reader.verifyChecksum();
             }
         }
