@@ -9,8 +9,11 @@ public sealed interface ImageOutcome {
     record None() implements ImageOutcome {}
 
     /**
-     * No snapshot was taken: too many requests are pending ({@link Reason#BUSY}), or the member has
-     * stopped.
+     * No snapshot was taken.
+     *
+     * @param why {@link Reason#BUSY} if 16 calls are pending or the state machine threw (see {@link
+     *     NodeMetrics#lastSnapshotFailure}), {@link Reason#BEHIND} if a durable state machine is
+     *     ahead of the member, {@link Reason#TIMED_OUT} or {@link Reason#STOPPED}
      */
     record Refused(Reason why) implements ImageOutcome {}
 }

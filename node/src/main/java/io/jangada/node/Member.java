@@ -15,12 +15,14 @@ import io.jangada.node.internal.driver.LogRebase;
 import io.jangada.node.internal.driver.SlowDiskDetector;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.RaftStepper;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
+import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -203,6 +205,7 @@ public final class Member<R> {
         this.proposals = new PendingProposals<>(config.proposalsMax(), config.proposalBytesMax());
         this.reads = new PendingReads(config.readsMax());
         long boot = chance.bits();
+        SnapshotGuard snapshotGuard = new SnapshotGuard(inbox, wakes.snapshot());
         this.applier =
                 new Applier<>(
                         adapt(machine, journal, state),
@@ -212,11 +215,12 @@ public final class Member<R> {
                         boot,
                         inbox,
                         new SnapshotTrigger(config.snapshots()),
+                        snapshotGuard,
                         state,
                         clock,
                         config.tick(),
                         wakes.apply());
-        this.queries = new QueryRunner(applier, config.readsMax());
+        this.queries = new QueryRunner(applier, config.readsMax(), clock, config.tick());
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         Snapshot snapshot = recoveredSnapshot(storage);
         Start start = recoveredState(storage, snapshot, chance);
@@ -244,6 +248,7 @@ public final class Member<R> {
         this.snapshotWorker =
                 new SnapshotWorker(
                         journal.snapshots(),
+                        snapshotGuard,
                         config.snapshots(),
                         clock,
                         inbox,
@@ -264,7 +269,7 @@ public final class Member<R> {
                         proposals,
                         reads,
                         applier,
-                        List.of(queries.queue(), indexWaiters.queue()),
+                        List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()),
                         snapshotWorker,
                         snapshot,
                         LogRebase.endsWithForcedConfiguration(storage.log(), storage.prevTerm()),
@@ -544,10 +549,14 @@ public final class Member<R> {
     }
 
     private long deadlineAfter(Duration timeout) {
+        return clock.now() + toNanos(timeout);
+    }
+
+    private static long toNanos(Duration timeout) {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout must be positive, was " + timeout);
         }
-        return clock.now() + (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
+        return (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
     }
 
     /** See {@link Node#followers}. */
@@ -594,9 +603,18 @@ public final class Member<R> {
 
     /** See {@link Node#snapshot}. */
     public CompletableFuture<ImageOutcome> snapshot() {
-        CompletableFuture<ImageOutcome> image = new CompletableFuture<>();
-        applier.takeSnapshot(image);
-        return image;
+        return snapshot(SAVE_SNAPSHOT_TIMEOUT);
+    }
+
+    /** See {@link Node#snapshot(Duration)}. */
+    CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
+        return applier.backups()
+                .submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout));
+    }
+
+    /** See {@link Node#reportSnapshotFailure}. */
+    void reportSnapshotFailure(long index, Throwable cause) {
+        snapshotWorker.guard().report(Step.BACKUP, index, Objects.requireNonNull(cause, "cause"));
     }
 
     /**

@@ -537,9 +537,30 @@ public final class Node<R> implements AutoCloseable {
      * it and must close it. The snapshot may lack commands that other members have acknowledged;
      * call {@link #read} first to include them. This call neither writes a snapshot file nor
      * compacts the log.
+     *
+     * <p>It fails with {@link Reason#TIMED_OUT} unless the apply thread calls {@link
+     * StateMachine#snapshot} within {@link Config#requestTimeout()}, and that returns within ten
+     * minutes.
      */
     public CompletableFuture<ImageOutcome> snapshot() {
         return member.snapshot();
+    }
+
+    /**
+     * Like {@link #snapshot()}, with another limit in place of the ten minutes.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    public CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
+        return member.snapshot(captureTimeout);
+    }
+
+    /**
+     * Reports that reading or closing a result of {@link #snapshot()} has failed. The member logs
+     * and counts that like the failure of a snapshot of its own.
+     */
+    public void reportSnapshotFailure(long index, Throwable cause) {
+        member.reportSnapshotFailure(index, cause);
     }
 
     /**

@@ -9,6 +9,8 @@ import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.storage.Journal;
 
+import java.util.Optional;
+
 /**
  * A live view of a member's queue depths and latencies, which complements {@link Stats} and {@link
  * Node#status}. Any thread may use it, also after the member has stopped.
@@ -67,6 +69,16 @@ public final class NodeMetrics {
     /** Returns the number of snapshots that the member has written since it started. */
     public long snapshotsWritten() {
         return driver.snapshotsWritten();
+    }
+
+    /** Returns how often taking, reading or closing a snapshot has thrown since the start. */
+    public long snapshotFailures() {
+        return snapshotWorker.guard().failures();
+    }
+
+    /** Returns what the state machine threw at the last of the {@link #snapshotFailures}. */
+    public Optional<Throwable> lastSnapshotFailure() {
+        return Optional.ofNullable(snapshotWorker.guard().lastFailure());
     }
 
     /** Returns the size of the newest snapshot on disk, or 0 if there is none. */

@@ -5,8 +5,8 @@ package io.jangada.node;
  */
 public enum Reason {
     /**
-     * The member is overloaded: a limit on pending requests is reached. The request had no effect;
-     * retry after a pause.
+     * The member is overloaded: a limit on pending requests is reached. For a snapshot, the state
+     * machine may also have thrown. The request had no effect; retry after a pause.
      */
     BUSY,
     /**

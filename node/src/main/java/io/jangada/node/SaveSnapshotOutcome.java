@@ -19,8 +19,9 @@ public sealed interface SaveSnapshotOutcome {
      *
      * @param why {@link Reason#NO_SPACE} if it did not fit on the disk, {@link Reason#BEHIND} if
      *     the member has yet to receive its first configuration or a replacement for a lost
-     *     snapshot, {@link Reason#BUSY} if 16 calls are pending, {@link Reason#TIMED_OUT} (a write
-     *     that has started continues) or {@link Reason#STOPPED}
+     *     snapshot, {@link Reason#BUSY} if 16 calls are pending or the state machine threw (see
+     *     {@link NodeMetrics#lastSnapshotFailure}), {@link Reason#TIMED_OUT} (a write that has
+     *     started continues) or {@link Reason#STOPPED}
      */
     record Refused(Reason why) implements SaveSnapshotOutcome {}
 }

@@ -8,8 +8,8 @@ import io.jangada.raft.Bytes;
  * other image to a file first.
  *
  * <p>The snapshot thread calls both methods, so they may wait for the disk. The image may stay open
- * for as long as a follower downloads it, and its bytes must not change meanwhile. An exception
- * stops the member.
+ * for as long as a follower downloads it, and its bytes must not change meanwhile. An exception is
+ * reported, and the member takes another snapshot after a pause.
  */
 public interface SeekableImage extends Image {
     /** Returns the number of bytes, which is the total size of the chunks of {@link #next}. */

@@ -33,9 +33,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Give each new {@link Node} a state machine in its initial state. The member restores its
  * newest snapshot and applies the committed commands after it again, so the state machine needs no
- * storage of its own, and any external side effect of a command is repeated. An exception from any
- * method stops the member; see {@link Stop#fatal}. A {@link DurableStateMachine} keeps its state
- * across restarts instead.
+ * storage of its own, and any external side effect of a command is repeated. A {@link
+ * DurableStateMachine} keeps its state across restarts instead.
+ *
+ * <p>If {@link #snapshot} or its {@link Image} throws, the member reports that, keeps its log and
+ * tries again after a pause. An exception from any other method stops the member; see {@link
+ * Stop#fatal}.
  *
  * <h2>Deprecated method names</h2>
  *

@@ -27,6 +27,12 @@ public interface Stop {
     default void applyFailed(long index, Throwable cause) {}
 
     /**
+     * Called when the state machine has thrown while the snapshot at {@code index} was taken, read
+     * or closed. The member has logged that and keeps running, so this method must not block.
+     */
+    default void snapshotFailed(long index, Throwable cause) {}
+
+    /**
      * Called at most once, when the cluster has committed a configuration without this member. The
      * member keeps running until it is closed, but it no longer votes or receives entries.
      *

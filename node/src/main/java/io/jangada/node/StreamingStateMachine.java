@@ -16,7 +16,9 @@ import java.io.OutputStream;
  * array is released once it is consumed. For a state that does not fit into memory twice, implement
  * {@link StateMachine#snapshot} and {@link StateMachine#restorer} instead.
  *
- * <p>An exception from any of these methods stops the member.
+ * <p>An exception from {@link #apply} or {@link #readSnapshot} stops the member. If capturing or
+ * writing a snapshot throws, the member reports that and tries again after a pause, so those
+ * methods must leave the state unchanged.
  *
  * @param <R> the result of a command, which is delivered to its proposer
  */

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A state machine that sums its commands, so that a command applied twice is visible. */
 public final class Counter implements StateMachine<Long> {
@@ -79,11 +80,15 @@ public final class Counter implements StateMachine<Long> {
 
     boolean supportsSnapshots = true;
 
+    /** Receives "take", "read" or "close" at each step of a snapshot, and may throw. */
+    Consumer<String> onSnapshotStep = _ -> {};
+
     @Override
     public @Nullable Image snapshot() {
         if (!supportsSnapshots) {
             return null;
         }
+        onSnapshotStep.accept("take");
         snapshots++;
         Image whole = Image.of(Bytes.utf8(Long.toString(sum)));
         openSnapshots++;
@@ -92,6 +97,7 @@ public final class Counter implements StateMachine<Long> {
 
             @Override
             public @Nullable Bytes next() {
+                onSnapshotStep.accept("read");
                 return whole.next();
             }
 
@@ -99,6 +105,7 @@ public final class Counter implements StateMachine<Long> {
             public void close() {
                 openSnapshots -= open ? 1 : 0;
                 open = false;
+                onSnapshotStep.accept("close");
             }
         };
     }

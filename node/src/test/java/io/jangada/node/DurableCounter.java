@@ -160,6 +160,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
 
     @Override
     public Image snapshot() {
+        counter.onSnapshotStep.accept("take");
         counter.snapshots++;
         counter.openSnapshots++;
         String padding = Integer.toString(counter.snapshots % 10).repeat(storage.paddingBytes);
@@ -195,6 +196,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
 
         @Override
         public Bytes read(long offset, int length) {
+            counter.onSnapshotStep.accept("read");
             if (storage.unreadable) {
                 throw new IllegalStateException("table 7 is corrupt");
             }
@@ -203,12 +205,14 @@ public final class DurableCounter implements DurableStateMachine<Long> {
 
         @Override
         public @Nullable Bytes next() {
+            counter.onSnapshotStep.accept("read");
             return stream.next();
         }
 
         @Override
         public void close() {
             counter.openSnapshots--;
+            counter.onSnapshotStep.accept("close");
         }
     }
 

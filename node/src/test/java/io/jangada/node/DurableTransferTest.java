@@ -258,16 +258,16 @@ class DurableTransferTest extends DurableClusterTestBase {
     }
 
     @Test
-    void stopsWithTheCauseIfTheImageIsUnreadable() {
+    void handsOverIfTheImageStaysUnreadable() {
         VirtualMember leader = world.leader();
         leader.storage.unreadable = true;
         VirtualMember follower = leaveBehind();
 
         awaitSum(follower, 50);
-        assertThat(leader.fatal)
-                .singleElement()
-                .asString()
-                .contains("reading the snapshot at index 51 failed", "table 7 is corrupt");
+        assertThat(leader.fatal).isEmpty();
+        assertThat(leader.isLeader()).isFalse();
+        assertThat(leader.member.metrics().lastSnapshotFailure().orElseThrow())
+                .hasMessage("table 7 is corrupt");
         assertThat(leader.counter.openSnapshots).isZero();
     }
 }

@@ -118,7 +118,7 @@ class NodeThreadsTest {
     }
 
     @Test
-    void writerThatFailsOnTheSnapshotThreadStopsTheMember() throws IOException {
+    void writerThatFailsOnTheSnapshotThreadFailsOnlyTheSnapshot() throws IOException {
         Tally failing =
                 new Tally() {
                     @Override
@@ -131,8 +131,11 @@ class NodeThreadsTest {
         try (Node<Long> node = start(failing)) {
             add(node);
             assertThat(node.saveSnapshot().join())
-                    .isEqualTo(new SaveSnapshotOutcome.Refused(Reason.STOPPED));
-            assertThat(fatal.join()).contains("could not write its snapshot", "on purpose");
+                    .isEqualTo(new SaveSnapshotOutcome.Refused(Reason.BUSY));
+            assertThat(node.metrics().lastSnapshotFailure().orElseThrow())
+                    .hasMessageContainingAll("could not write its snapshot", "on purpose");
+            add(node);
+            assertThat(fatal).isNotDone();
         }
     }
 
@@ -146,9 +149,10 @@ class NodeThreadsTest {
                     }
                 };
         try (Node<Long> node = start(failing)) {
-            CompletableFuture<ImageOutcome> snapshot = node.snapshot();
-            assertThat(fatal.join()).contains("taking a snapshot", "on purpose");
-            assertThat(snapshot).isCompletedWithValue(new ImageOutcome.Refused(Reason.STOPPED));
+            assertThat(node.snapshot().join()).isEqualTo(new ImageOutcome.Refused(Reason.BUSY));
+            assertThat(node.metrics().lastSnapshotFailure().orElseThrow())
+                    .hasRootCauseMessage("on purpose");
+            add(node);
         }
     }
 

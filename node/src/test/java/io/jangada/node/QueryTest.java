@@ -170,4 +170,25 @@ class QueryTest {
         leader.member.applier().turn();
         assertThat(next).isDone();
     }
+
+    @Test
+    void appliesCommandsBetweenSlowQueries() {
+        VirtualMember leader = world.leader();
+        world.await(leader.add(1));
+        leader.applying = false;
+        for (int i = 0; i < 4; i++) {
+            var _ =
+                    leader.member.query(() -> {
+                        world.freeze(20 * VirtualCluster.MILLISECOND);
+                        return 0;
+                    });
+        }
+        leader.member.applier().turn();
+        var write = leader.add(1);
+        world.run(10 * VirtualCluster.MILLISECOND);
+        leader.member.applier().turn();
+
+        assertThat(write).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
+        assertThat(leader.member.metrics().pendingQueries()).isEqualTo(2);
+    }
 }

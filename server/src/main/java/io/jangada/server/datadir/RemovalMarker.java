@@ -58,6 +58,11 @@ public final class RemovalMarker implements Stop {
     }
 
     @Override
+    public void snapshotFailed(long index, Throwable cause) {
+        next.snapshotFailed(index, cause);
+    }
+
+    @Override
     public void removed(String reason) {
         try {
             DurableText.write(file, text(bootstrap) + "\n");

@@ -73,6 +73,13 @@ public final class MemberSupervisor implements AutoCloseable {
         }
 
         @Override
+        public void snapshotFailed(long index, Throwable cause) {
+            if (findCorruption(cause) != null) {
+                fatal("the snapshot at index " + index + " failed: " + cause, cause);
+            }
+        }
+
+        @Override
         public void removed(String reason) {
             stop.removed(reason);
         }

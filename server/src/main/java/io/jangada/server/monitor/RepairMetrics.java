@@ -33,5 +33,9 @@ final class RepairMetrics {
                 "jangada_log_scrub_passes_total",
                 "Total number of complete passes of scrubbing over the log.",
                 node.scrubPasses());
+        out.counter(
+                "jangada_snapshot_failures_total",
+                "Total number of snapshots that the store failed to provide.",
+                node.snapshotFailures());
     }
 }

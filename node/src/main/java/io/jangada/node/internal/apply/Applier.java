@@ -5,7 +5,6 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
-import io.jangada.node.ImageOutcome;
 import io.jangada.node.Loader;
 import io.jangada.node.Outcome;
 import io.jangada.node.Part;
@@ -14,6 +13,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
@@ -21,6 +21,7 @@ import io.jangada.node.internal.session.MissingCodecException;
 import io.jangada.node.internal.session.SessionApplier;
 import io.jangada.node.internal.session.SessionCommand;
 import io.jangada.node.internal.session.SessionReply;
+import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
@@ -38,7 +39,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -55,7 +55,6 @@ import java.util.function.LongUnaryOperator;
  * applied.
  */
 public final class Applier<R> implements Part {
-    private static final int SNAPSHOT_REQUESTS_MAX = 16;
 
     /** An item of the work queue. Items are processed in order. */
     private sealed interface Work {}
@@ -136,7 +135,11 @@ public final class Applier<R> implements Part {
     /** Set by the driver, cleared by the apply thread. */
     private volatile boolean snapshotRequested;
 
-    private ArrayList<CompletableFuture<ImageOutcome>> snapshotRequests = new ArrayList<>();
+    /** Set by the driver while it retries a failed snapshot at its own pace. */
+    private volatile boolean snapshotPointsSuspended;
+
+    private final SnapshotGuard snapshotGuard;
+    private final BackupRequests backups;
     private final SnapshotTrigger snapshotTrigger;
     private volatile long lastApplied;
     private volatile long lingerNanos;
@@ -171,6 +174,7 @@ public final class Applier<R> implements Part {
             long boot,
             DriverInbox inbox,
             SnapshotTrigger snapshotTrigger,
+            SnapshotGuard snapshotGuard,
             NodeState state,
             Clock clock,
             long turnNanosMax,
@@ -179,7 +183,8 @@ public final class Applier<R> implements Part {
         this.machine = machine;
         if (machine instanceof DurableMachineAdapter<R> adapter) {
             this.durable = adapter;
-            this.checkpointer = new Checkpointer(adapter, inbox, wake, this::withOwnState);
+            this.checkpointer =
+                    new Checkpointer(adapter, snapshotGuard, inbox, wake, this::withOwnState);
             this.sessions =
                     new SessionApplier<>(
                             adapter.machine(), state.sessions(), adapter.savedResults());
@@ -194,6 +199,8 @@ public final class Applier<R> implements Part {
         this.boot = boot;
         this.inbox = inbox;
         this.snapshotTrigger = snapshotTrigger;
+        this.snapshotGuard = snapshotGuard;
+        this.backups = new BackupRequests(machine, snapshotGuard, clock, wake);
         this.clock = clock;
         this.turnNanosMax = turnNanosMax;
         this.wake = wake;
@@ -252,23 +259,13 @@ public final class Applier<R> implements Part {
         wake.run();
     }
 
-    /** Requests a snapshot of the state machine alone, without the envelope. Any thread. */
-    public void takeSnapshot(CompletableFuture<ImageOutcome> result) {
-        Reason refused = null;
-        synchronized (this) {
-            if (stopped) {
-                refused = Reason.STOPPED;
-            } else if (snapshotRequests.size() >= SNAPSHOT_REQUESTS_MAX) {
-                refused = Reason.BUSY;
-            } else {
-                snapshotRequests.add(result);
-            }
-        }
-        if (refused == null) {
-            wake.run();
-        } else {
-            result.complete(new ImageOutcome.Refused(refused));
-        }
+    /** Sets whether to skip the snapshots that the {@link SnapshotTrigger} asks for. */
+    public void suspendSnapshotPoints(boolean suspended) {
+        snapshotPointsSuspended = suspended;
+    }
+
+    public BackupRequests backups() {
+        return backups;
     }
 
     /** Completes {@code batch} as soon as {@code readIndex} is applied. Driver thread. */
@@ -527,30 +524,11 @@ public final class Applier<R> implements Part {
 
     private void takeRequestedSnapshots() {
         setActivity(Activity.SNAPSHOTTING, lastApplied);
-        if (snapshotRequested) {
+        if (snapshotRequested && snapshotGuard.hasRoom()) {
             snapshotRequested = false;
             reportSnapshot();
         }
-        List<CompletableFuture<ImageOutcome>> requests;
-        synchronized (this) {
-            requests = snapshotRequests;
-            snapshotRequests = new ArrayList<>();
-        }
-        try {
-            for (CompletableFuture<ImageOutcome> each : requests) {
-                if (isReplaying()) {
-                    each.complete(new ImageOutcome.Refused(Reason.BEHIND));
-                    continue;
-                }
-                Image image = machine.snapshot();
-                each.complete(
-                        image == null
-                                ? new ImageOutcome.None()
-                                : new ImageOutcome.Taken(lastApplied, image));
-            }
-        } finally { // Completes only the requests that remain if the state machine has thrown.
-            requests.forEach(each -> each.complete(new ImageOutcome.Refused(Reason.STOPPED)));
-        }
+        backups.serve(lastApplied, isReplaying());
     }
 
     private void reportSnapshot() {
@@ -561,10 +539,16 @@ public final class Applier<R> implements Part {
             boolean unused = checkpointer.turn(lastApplied);
             return;
         }
-        Image image = machine.snapshot();
-        inbox.report(
-                new DriverInbox.SnapshotCaptured(
-                        lastApplied, image == null ? null : withOwnState(image)));
+        Image image;
+        try {
+            image = snapshotGuard.<@Nullable Image>call(Step.SAVE, lastApplied, machine::snapshot);
+        } catch (SnapshotGuard.FailedException reported) {
+            return;
+        }
+        if (image != null) {
+            image = withOwnState(snapshotGuard.wrap(Step.SAVE, lastApplied, image));
+        }
+        inbox.report(new DriverInbox.SnapshotCaptured(lastApplied, image));
     }
 
     private Image withOwnState(Image image) {
@@ -589,6 +573,9 @@ public final class Applier<R> implements Part {
                 if (!published || !completion.deliver().getAsBoolean()) {
                     release(completion.result());
                 }
+            }
+            if (!completions.isEmpty()) {
+                proposals.onDelivered();
             }
         }
     }
@@ -645,7 +632,7 @@ public final class Applier<R> implements Part {
         } else {
             inbox.reportRoutine(applied);
         }
-        if (snapshotDue) {
+        if (snapshotDue && !snapshotPointsSuspended && snapshotGuard.hasRoom()) {
             setActivity(Activity.SNAPSHOTTING, index);
             reportSnapshot();
         } else {
@@ -825,17 +812,14 @@ public final class Applier<R> implements Part {
     /** Stops completing requests. Returns the reads that still wait, which the caller must fail. */
     public List<PendingReads.ReadBatch> stop() {
         List<PendingReads.ReadBatch> rest = new ArrayList<>();
-        List<CompletableFuture<ImageOutcome>> unserved;
+
         synchronized (this) {
             stopped = true;
             incomingReads.forEach(read -> rest.add(read.batch()));
             waitingReads.forEach(read -> rest.add(read.batch()));
             incomingReads.clear();
             waitingReads.clear();
-            unserved = snapshotRequests;
-            snapshotRequests = new ArrayList<>();
         }
-        unserved.forEach(each -> each.complete(new ImageOutcome.Refused(Reason.STOPPED)));
         return rest;
     }
 }

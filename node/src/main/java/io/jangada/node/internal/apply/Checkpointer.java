@@ -4,6 +4,8 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ public final class Checkpointer {
 
     private final DurableMachineAdapter<?> adapter;
     private final DurableStateMachine<?> machine;
+    private final SnapshotGuard guard;
     private final DriverInbox inbox;
     private final Runnable wake;
 
@@ -36,11 +39,13 @@ public final class Checkpointer {
 
     Checkpointer(
             DurableMachineAdapter<?> adapter,
+            SnapshotGuard guard,
             DriverInbox inbox,
             Runnable wake,
             UnaryOperator<Image> envelope) {
         this.adapter = adapter;
         this.machine = adapter.machine();
+        this.guard = guard;
         this.inbox = inbox;
         this.wake = wake;
         this.envelope = envelope;
@@ -66,15 +71,27 @@ public final class Checkpointer {
                 capture(lastApplied);
             }
             // On a full disk the capture could wait for a flush, and reads with it.
-            if (exportRequested && !machine.isDiskFull()) {
+            if (exportRequested && !machine.isDiskFull() && guard.hasRoom()) {
                 exportRequested = false;
-                Image image = machine.snapshotForFollower();
-                inbox.report(
-                        new DriverInbox.ExportCaptured(
-                                lastApplied, image == null ? null : envelope.apply(image)));
+                captureExport(lastApplied);
             }
         }
         return reportIfFlushed();
+    }
+
+    private void captureExport(long index) {
+        Image image;
+        try {
+            image =
+                    guard.<@Nullable Image>call(
+                            Step.CAPTURE_EXPORT, index, machine::snapshotForFollower);
+        } catch (SnapshotGuard.FailedException reported) {
+            return;
+        }
+        if (image != null) {
+            image = envelope.apply(guard.wrap(Step.READ_EXPORT, index, image));
+        }
+        inbox.report(new DriverInbox.ExportCaptured(index, image));
     }
 
     /** Captures the member's own state as that of {@code position}, and moves the machine there. */

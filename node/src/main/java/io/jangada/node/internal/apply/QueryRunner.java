@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.Clock;
 import io.jangada.node.QueryOutcome;
 import io.jangada.node.internal.queue.DeadlineQueue;
 
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 
 /** Runs the embedder's queries on the apply thread, in order, between two batches of commands. */
 public final class QueryRunner {
-    /** Commands are applied again after this many queries. */
+    /** Commands are applied again after this many queries, or after the time for a turn. */
     private static final int QUERIES_PER_TURN_MAX = 1024;
 
     private static final class Query<T extends @Nullable Object>
@@ -39,9 +40,13 @@ public final class QueryRunner {
     }
 
     private final Applier<?> applier;
+    private final Clock clock;
+    private final long turnNanosMax;
     private final DeadlineQueue<Query<?>> queue;
 
-    public QueryRunner(Applier<?> applier, int countMax) {
+    public QueryRunner(Applier<?> applier, int countMax, Clock clock, long turnNanosMax) {
+        this.clock = clock;
+        this.turnNanosMax = turnNanosMax;
         this.applier = applier;
         this.queue = new DeadlineQueue<>(new ArrayDeque<>(), countMax);
     }
@@ -59,6 +64,10 @@ public final class QueryRunner {
     /** Runs queued queries, and returns whether there were any. Call it after an applier's turn. */
     public boolean runQueued() {
         int count = Math.min(queue.size(), QUERIES_PER_TURN_MAX);
+        if (count == 0) {
+            return false;
+        }
+        long startNanos = clock.now();
         int done = 0;
         for (; done < count && applier.isStateReadable(); done++) {
             Query<?> query = queue.peek();
@@ -70,6 +79,9 @@ public final class QueryRunner {
             Runnable complete = query.future.isDone() ? () -> {} : query.run(applier.lastApplied());
             queue.pollIf(query::equals);
             complete.run();
+            if (clock.now() - startNanos >= turnNanosMax) {
+                return true;
+            }
         }
         return done > 0;
     }

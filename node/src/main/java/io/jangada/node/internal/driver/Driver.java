@@ -467,7 +467,7 @@ public final class Driver<R> implements Part {
     private void reviewLeadership(long now) {
         boolean diskFull = isDiskFull();
         slowDisk.update(now, journal.writeInFlightNanos(now), raft.status());
-        boolean damaged = repairs.shouldHandOver(now);
+        boolean damaged = repairs.shouldHandOver(now) || snapshots.shouldHandOver(now);
         boolean diskHealthy = !diskFull && !damaged && !slowDisk.isSlow();
         transfers.transferIfDiskBad(
                 diskFull || damaged || slowDisk.shouldTransfer(),
@@ -528,6 +528,10 @@ public final class Driver<R> implements Part {
             }
             case DriverInbox.SnapshotCaptured taken ->
                     snapshots.onCaptured(taken, raft, clock.now());
+            case DriverInbox.SnapshotFailed failed -> {
+                snapshots.onFailed(failed, turnNanos);
+                stop.snapshotFailed(failed.index(), failed.cause());
+            }
             case DriverInbox.DurableEvent durable ->
                     snapshots.onDurableEvent(durable, raft, clock.now());
             case DriverInbox.RepairEvent repair -> repairs.onEvent(repair);
@@ -782,6 +786,7 @@ public final class Driver<R> implements Part {
 
     private void expire(long now) {
         forwarder.expire(now);
+        proposals.failUndelivered(now, Reason.TIMED_OUT);
         membershipChanges.expire(now);
         applyRequests.forEach(queue -> queue.expire(now));
         snapshots.requests().queue().expire(now);
@@ -826,6 +831,7 @@ public final class Driver<R> implements Part {
         stopped = true;
         Outcome<R> refused = new Outcome.Refused<>(Reason.STOPPED);
         proposals.stop().forEach(pending -> pending.future.complete(refused));
+        proposals.failUndelivered(Long.MAX_VALUE, Reason.STOPPED);
         reads.stop();
         failReads(Reason.STOPPED);
         applier.stop();

@@ -56,6 +56,10 @@ final class SnapshotCoordinator<R> {
     private final LogRetention retention;
     private final DiskSpacePolicy diskSpace;
     private final SnapshotRequests requests;
+    private final SnapshotBackoff backoff;
+
+    /** The index of the last snapshot that the state machine failed to save. */
+    private long failedIndex;
 
     /** Null unless the state machine is durable. */
     private final @Nullable SnapshotTransfers transfers;
@@ -112,6 +116,7 @@ final class SnapshotCoordinator<R> {
             long now) {
         this.config = config;
         this.requests = new SnapshotRequests(worker, requestTurn);
+        this.backoff = new SnapshotBackoff(config.core().electionTimeoutMin());
         this.journal = journal;
         this.worker = worker;
         this.applier = applier;
@@ -125,7 +130,12 @@ final class SnapshotCoordinator<R> {
                 checkpointer == null || exporter == null
                         ? null
                         : new SnapshotTransfers(
-                                config.snapshots(), journal, checkpointer, exporter, now);
+                                config.snapshots(),
+                                journal,
+                                checkpointer,
+                                exporter,
+                                new SnapshotBackoff(config.core().electionTimeoutMin()),
+                                now);
         this.checkpointNotBeforeNanos = now;
         this.repairCaptureNotBeforeNanos = now;
     }
@@ -214,18 +224,73 @@ final class SnapshotCoordinator<R> {
         } else if (!lostFollowers.isEmpty() && !replacingCorrupt) {
             provideSnapshot(now, raft, step);
         }
+        retryFailedSnapshot(now, status);
         limitDiskUse(now, raft, step);
         long applied = status.lastApplied();
         if (replacingCorrupt
                 && (requestedAtNanos == Long.MIN_VALUE
                         || now - requestedAtNanos >= REPLACE_RETRY_NANOS)) {
             requestedAtNanos = now;
-            applier.requestSnapshot();
+            requestUnlessRetrying();
         }
         if (retention.checkSnapshotDue(now)) {
             retention.onSnapshotStarted(applied, now);
+            requestUnlessRetrying();
+        }
+    }
+
+    /** Called when the state machine's snapshot code has thrown. The log is not compacted. */
+    void onFailed(DriverInbox.SnapshotFailed failed, long now) {
+        switch (failed.step()) {
+            case SAVE -> {
+                failedIndex = failed.index();
+                backoff.onFailure(now);
+                applier.suspendSnapshotPoints(true);
+                requests.onFailed(failed.number());
+            }
+            case CAPTURE_EXPORT -> Objects.requireNonNull(transfers).onCaptureFailed(now);
+            case READ_EXPORT -> Objects.requireNonNull(transfers).onReadFailed(failed.index(), now);
+            case BACKUP, CLOSE -> {}
+        }
+        LOG.log(Level.WARNING, () -> describe(failed), failed.cause());
+    }
+
+    private String describe(DriverInbox.SnapshotFailed failed) {
+        String consequence =
+                switch (failed.step()) {
+                    case SAVE ->
+                            "the member tries again, and its log grows until a snapshot succeeds";
+                    case CAPTURE_EXPORT, READ_EXPORT ->
+                            "a peer needs it to catch up, so the member tries again";
+                    case BACKUP -> "the caller that asked for it gets no snapshot";
+                    case CLOSE -> "only closing it failed, so its resources may have leaked";
+                };
+        return "the state machine of member %s failed in the snapshot at index %d: %s; %s"
+                .formatted(config.self(), failed.index(), failed.cause(), consequence);
+    }
+
+    private void retryFailedSnapshot(long now, Status status) {
+        if (backoff.failures() == 0) {
+            return;
+        }
+        if (status.snapshotIndex() >= failedIndex && !replacingCorrupt) {
+            backoff.reset();
+            applier.suspendSnapshotPoints(false);
+        } else if (!backoff.isPausing(now) && !isWriting()) {
+            backoff.restartPause(now);
             applier.requestSnapshot();
         }
+    }
+
+    private void requestUnlessRetrying() {
+        if (backoff.failures() == 0) {
+            applier.requestSnapshot();
+        }
+    }
+
+    /** Whether a follower cannot catch up from this member, so that another should lead. */
+    boolean shouldHandOver(long now) {
+        return transfers != null && transfers.keepsFailing(now);
     }
 
     /**
@@ -309,7 +374,7 @@ final class SnapshotCoordinator<R> {
         if (deferred == null
                 && !worker.isBusy()
                 && diskSpace.claimSnapshot(now, status, estimatedBytes, worker.newestBytes())) {
-            applier.requestSnapshot();
+            requestUnlessRetrying();
         }
     }
 
@@ -419,7 +484,7 @@ final class SnapshotCoordinator<R> {
     private void requestSnapshotForRepair(long now) {
         if (!isWriting() && now - repairCaptureNotBeforeNanos >= 0) {
             repairCaptureNotBeforeNanos = now + REPLACE_RETRY_NANOS;
-            applier.requestSnapshot();
+            requestUnlessRetrying();
         }
     }
 

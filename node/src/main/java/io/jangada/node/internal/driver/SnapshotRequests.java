@@ -22,13 +22,15 @@ public final class SnapshotRequests {
     private static final class Request extends DeadlineQueue.Request<SaveSnapshotOutcome> {
         final long index;
         final long diskFullWritesBefore;
+        final long failuresBefore;
 
         /** The value of {@code reviews} when the driver first saw this request, or 0. */
         long firstReview;
 
-        Request(long index, long diskFullWritesBefore, long deadline) {
+        Request(long index, long diskFullWritesBefore, long failuresBefore, long deadline) {
             super(deadline, SaveSnapshotOutcome.Refused::new);
             this.index = index;
+            this.failuresBefore = failuresBefore;
             this.diskFullWritesBefore = diskFullWritesBefore;
         }
     }
@@ -52,7 +54,8 @@ public final class SnapshotRequests {
 
     /** Requests a durable snapshot that contains the entries up to {@code index}. Any thread. */
     public CompletableFuture<SaveSnapshotOutcome> submit(long index, long deadline) {
-        Request request = new Request(index, worker.diskFullWrites(), deadline);
+        Request request =
+                new Request(index, worker.diskFullWrites(), worker.guard().failures(), deadline);
         if (queue.offer(request)) {
             wakeDriver.run();
         }
@@ -110,6 +113,13 @@ public final class SnapshotRequests {
     /** Called for each capture, including those that were not claimed here. */
     void onCaptured() {
         capturing = false;
+    }
+
+    /** Fails the requests that were pending at the state machine's failure with this number. */
+    void onFailed(long number) {
+        capturing = false;
+        queue.removeIf(request -> request.failuresBefore < number)
+                .forEach(request -> request.fail(Reason.BUSY));
     }
 
     void completeAll(SaveSnapshotOutcome outcome) {

@@ -41,6 +41,9 @@ final class SnapshotTransfers {
 
     private static final long RETAINED_BYTES_MAX = 8L << 30;
 
+    /** After this many failed exports in a row, another member should lead and send its own. */
+    private static final int FAILURES_BEFORE_HAND_OVER = 3;
+
     /** A follower that was offered a snapshot and has not caught up since. */
     private static final class Transfer {
         long heardAtNanos;
@@ -57,6 +60,7 @@ final class SnapshotTransfers {
     private final Journal journal;
     private final Checkpointer checkpointer;
     private final SnapshotExporter exporter;
+    private final SnapshotBackoff backoff;
     private final TreeMap<ServerId, Transfer> transfers = new TreeMap<>();
 
     /** Whether a peer has asked for the export to repair its state, and when it last did. */
@@ -79,11 +83,13 @@ final class SnapshotTransfers {
             Journal journal,
             Checkpointer checkpointer,
             SnapshotExporter exporter,
+            SnapshotBackoff backoff,
             long now) {
         this.policy = policy;
         this.journal = journal;
         this.checkpointer = checkpointer;
         this.exporter = exporter;
+        this.backoff = backoff;
         this.captureNotBeforeNanos = now;
     }
 
@@ -116,7 +122,10 @@ final class SnapshotTransfers {
     }
 
     private @Nullable Snapshot exportIfReady(long now) {
-        if (export == null && !capturing && now - captureNotBeforeNanos >= 0) {
+        if (export == null
+                && !capturing
+                && now - captureNotBeforeNanos >= 0
+                && !backoff.isPausing(now)) {
             capturing = true;
             checkpointer.requestExport();
         }
@@ -173,6 +182,27 @@ final class SnapshotTransfers {
         }
     }
 
+    /** Called when the state machine has thrown instead of capturing an export. */
+    void onCaptureFailed(long now) {
+        capturing = false;
+        backoff.onFailure(now);
+    }
+
+    /** Called when the state machine has thrown while the export at {@code index} was read. */
+    void onReadFailed(long index, long now) {
+        if (export != null && export.lastIncludedIndex() == index) {
+            backoff.onFailure(now);
+            release();
+        }
+    }
+
+    /** Whether a peer waits for an export that the state machine keeps failing to provide. */
+    boolean keepsFailing(long now) {
+        return backoff.failures() >= FAILURES_BEFORE_HAND_OVER
+                && backoff.isPausing(now)
+                && isExportNeeded();
+    }
+
     void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {
         if (export == null || export.lastIncludedIndex() != request.lastIncludedIndex()) {
             return;
@@ -207,6 +237,9 @@ final class SnapshotTransfers {
                         && (unused || !ready || (neededBefore && !raft.peers().isEmpty()));
         // A follower that has lost its snapshot ignores one from before the start of its log.
         boolean ignored = unused && index < status.lastApplied() && isIgnored(index);
+        if (done && ready) {
+            backoff.reset();
+        }
         if (done || ignored || index < status.firstLogIndex() - 1) {
             release();
         }

@@ -26,12 +26,16 @@ public final class DeadlineQueue<T extends DeadlineQueue.Request<?>> {
      */
     public static class Request<O> {
         public final CompletableFuture<O> future = new CompletableFuture<>();
-        final long deadline;
+        volatile long deadline;
         private final Function<Reason, O> refusal;
 
         protected Request(long deadline, Function<Reason, O> refusal) {
             this.deadline = deadline;
             this.refusal = refusal;
+        }
+
+        public final void setDeadline(long next) {
+            deadline = next;
         }
 
         public final void fail(Reason why) {

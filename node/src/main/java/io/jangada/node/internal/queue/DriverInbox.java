@@ -79,6 +79,21 @@ public final class DriverInbox implements Transport.Receiver {
      */
     public record SnapshotCaptured(long index, @Nullable Image image) implements Event {}
 
+    /** The state machine's snapshot code has thrown; {@code number} counts such failures from 1. */
+    public record SnapshotFailed(Step step, long index, long number, Throwable cause)
+            implements Event {
+        /** What the state machine was asked for. */
+        public enum Step {
+            /** To capture or to read a snapshot for this member's directory. */
+            SAVE,
+            CAPTURE_EXPORT,
+            READ_EXPORT,
+            /** To capture or to read a snapshot for the application. */
+            BACKUP,
+            CLOSE
+        }
+    }
+
     /** An event that only a member with a durable state machine has. */
     public sealed interface DurableEvent extends Event {}
 

@@ -81,6 +81,12 @@ public final class PendingProposals<R> {
     private final ArrayDeque<PendingProposal<R>> byAge = new ArrayDeque<>();
     private ArrayList<PendingProposal<R>> newProposals = new ArrayList<>();
 
+    /**
+     * Applied proposals whose results wait for the end of their batch. The state machine may block
+     * before that, so their deadlines still count.
+     */
+    private final ArrayList<PendingProposal<R>> undelivered = new ArrayList<>();
+
     /** The number of new proposals that the driver will collect without being woken. */
     private int wakeThreshold;
 
@@ -265,6 +271,7 @@ public final class PendingProposals<R> {
         PendingProposal<R> pending = remove(sequence);
         if (pending != null) {
             completedCount++;
+            undelivered.add(pending);
         }
         appliedSequence = Math.max(appliedSequence, sequence);
         while (lowestPendingSequence <= appliedSequence && !isPending(lowestPendingSequence)) {
@@ -272,6 +279,20 @@ public final class PendingProposals<R> {
         }
         overtaken |= lowestPendingSequence < appliedSequence;
         return pending;
+    }
+
+    /** Records that the callers of all applied proposals have their results. */
+    public synchronized void onDelivered() {
+        undelivered.clear();
+    }
+
+    /** Fails the applied proposals that still lack their result, if their deadline has passed. */
+    public void failUndelivered(long now, Reason why) {
+        List<PendingProposal<R>> late = new ArrayList<>();
+        synchronized (this) {
+            undelivered.removeIf(pending -> pending.deadline <= now && late.add(pending));
+        }
+        late.forEach(pending -> pending.future.complete(new Outcome.Refused<>(why)));
     }
 
     private boolean isPending(long sequence) {

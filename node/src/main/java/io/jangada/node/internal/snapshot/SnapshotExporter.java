@@ -71,13 +71,7 @@ public final class SnapshotExporter {
             if (file != null) {
                 return file.read(offset, length);
             }
-            Bytes bytes = ((SeekableImage) image).read(offset, length);
-            if (bytes.size() != length) {
-                throw new IllegalStateException(
-                        "SeekableImage.read returned %d bytes instead of %d"
-                                .formatted(bytes.size(), length));
-            }
-            return bytes;
+            return ((SeekableImage) image).read(offset, length);
         }
     }
 
@@ -221,6 +215,10 @@ public final class SnapshotExporter {
     }
 
     private void fail(Export current, Exception failure) {
+        if (failure instanceof SnapshotGuard.FailedException) {
+            discard();
+            return;
+        }
         if (failure instanceof Disk.NoSpace) {
             abandon(current, "the disk has no room for a copy");
             return;

@@ -75,6 +75,7 @@ public final class SnapshotWorker implements Part {
     private record RestoreTask(SnapshotChunkQueue chunks) implements Task {}
 
     private final Snapshots files;
+    private final SnapshotGuard guard;
     private final SnapshotPolicy policy;
     private final Clock clock;
     private final DriverInbox inbox;
@@ -130,6 +131,7 @@ public final class SnapshotWorker implements Part {
 
     public SnapshotWorker(
             Snapshots files,
+            SnapshotGuard guard,
             SnapshotPolicy policy,
             Clock clock,
             DriverInbox inbox,
@@ -137,6 +139,7 @@ public final class SnapshotWorker implements Part {
             @Nullable SnapshotExporter exporter) {
         this.exporter = exporter;
         this.files = files;
+        this.guard = guard;
         this.policy = policy;
         this.clock = clock;
         this.inbox = inbox;
@@ -186,6 +189,10 @@ public final class SnapshotWorker implements Part {
     /** Null unless the state machine is durable. */
     public @Nullable SnapshotExporter exporter() {
         return exporter;
+    }
+
+    public SnapshotGuard guard() {
+        return guard;
     }
 
     /** The index of the newest snapshot, or 0 if there is none or it is a checkpoint. */
@@ -268,6 +275,7 @@ public final class SnapshotWorker implements Part {
                 write.image.close();
             }
         }
+        guard.closeReleased();
     }
 
     /**
@@ -328,6 +336,7 @@ public final class SnapshotWorker implements Part {
             scrub(now);
         }
         busy = activeWrite != null || download != null;
+        guard.closeReleased();
         publishNewest();
         return task != null || wrote || downloaded || restored || exported;
     }
@@ -410,7 +419,14 @@ public final class SnapshotWorker implements Part {
             }
             return true;
         }
-        Bytes chunk = write.image.next();
+        Bytes chunk;
+        try {
+            chunk = write.image.next();
+        } catch (SnapshotGuard.FailedException reported) {
+            files.abort();
+            abortWrite();
+            return true;
+        }
         Outcome outcome = chunk == null ? files.finish() : files.add(chunk);
         if (chunk != null) {
             writeLimiter.consume(chunk.size());

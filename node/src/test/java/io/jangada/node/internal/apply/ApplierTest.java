@@ -14,6 +14,7 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.SessionCommand;
+import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -57,6 +58,7 @@ class ApplierTest {
                 BOOT,
                 inbox,
                 new SnapshotTrigger(POLICY),
+                new SnapshotGuard(inbox, () -> {}),
                 new NodeState(VersionSupport.DEFAULT),
                 () -> machine.sum * nanosPerUnit,
                 TURN_NANOS_MAX,

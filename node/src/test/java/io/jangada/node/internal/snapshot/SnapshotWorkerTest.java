@@ -75,6 +75,7 @@ final class SnapshotWorkerTest {
             this.worker =
                     new SnapshotWorker(
                             journal(self, disk).snapshots(),
+                            new SnapshotGuard(inbox, () -> {}),
                             policy,
                             () -> now,
                             inbox,
