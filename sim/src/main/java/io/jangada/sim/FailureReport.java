@@ -10,9 +10,11 @@ import io.jangada.sim.script.ScriptRun;
 import io.jangada.sim.script.ViolationReport;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.RunPlan;
 import io.jangada.sim.seed.Scene;
 import io.jangada.sim.seed.SceneShrinker;
 import io.jangada.sim.seed.SeedRunner;
+import io.jangada.sim.seed.SeedSelection;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
@@ -35,10 +37,11 @@ public final class FailureReport {
      */
     public static List<String> of(String family, long seed) {
         Scene scene = Draw.scene(Family.of(family), seed, SeedRunner.FAULT_PHASE_NANOS);
-        World.Run run = scene.world().run();
+        RunPlan plan = SeedSelection.of(Family.of(family)).plans(seed).getFirst();
+        World.Run run = plan.world(scene).run();
         return run.violation() == null
                 ? List.of()
-                : lines(scene, WorkloadKind.KEY_VALUE, run.nanos(), run.violation(), trace -> {});
+                : lines(scene, plan, run.nanos(), run.violation(), trace -> {});
     }
 
     /**
@@ -49,14 +52,14 @@ public final class FailureReport {
      */
     static List<String> lines(
             Scene scene,
-            WorkloadKind workload,
+            RunPlan plan,
             long failedAt,
             Violation violation,
             Consumer<FailureTrace> onTrace) {
         List<String> lines = new ArrayList<>();
         SceneShrinker.ShrinkResult shrunk =
                 SceneShrinker.shrink(
-                        smaller -> workload.world(smaller).run().violation(),
+                        smaller -> plan.world(smaller).run().violation(),
                         scene,
                         failedAt,
                         violation,
@@ -76,8 +79,8 @@ public final class FailureReport {
         ScriptRecorder recording =
                 new ScriptRecorder(minimal.setup().members(), minimal.setup().core());
         KeyValueLoad clients = new KeyValueLoad(minimal.load());
-        boolean hasHistory = workload == WorkloadKind.KEY_VALUE;
-        World<?> world = hasHistory ? minimal.world(clients) : workload.world(minimal);
+        boolean hasHistory = plan.workload() == WorkloadKind.KEY_VALUE;
+        World<?> world = hasHistory ? plan.world(minimal, clients) : plan.world(minimal);
         Violation again = world.withWitness(recording).run().violation();
         lines.add(String.valueOf(again));
         if (hasHistory) {
@@ -91,11 +94,11 @@ public final class FailureReport {
                     story == null
                             ? ViolationReport.lines(recording, again)
                             : ViolationReport.lines(story));
-            String title = "Seed %d, %s workload".formatted(scene.seed(), workload.word());
+            String title = "Seed %d, %s workload".formatted(scene.seed(), plan.workload().word());
             onTrace.accept(
                     story == null
                             ? FailureTraceRecorder.ofWorld(
-                                    title, workload.world(minimal), minimal.setup().core(), again)
+                                    title, plan.world(minimal), minimal.setup().core(), again)
                             : FailureTraceRecorder.ofScript(title, story, again));
         }
         return lines;

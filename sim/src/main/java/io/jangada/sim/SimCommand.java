@@ -6,11 +6,15 @@ import io.jangada.sim.check.Violation;
 import io.jangada.sim.script.FailureTrace;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.RunPlan;
 import io.jangada.sim.seed.SavedSeed;
 import io.jangada.sim.seed.Scene;
 import io.jangada.sim.seed.SeedRunner;
+import io.jangada.sim.seed.SeedSelection;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.MinimumActivity;
+import io.jangada.sim.world.Profile;
+import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
@@ -116,12 +120,30 @@ final class SimCommand implements Callable<Integer> {
                         + " disks are wiped, rolled back and cloned), sessions (clients retry their"
                         + " writes in sessions), durable (sessions on a state machine that keeps"
                         + " its state on disk), durable-database or durable-sessions (database or"
-                        + " sessions with the store on a storage engine), shortcuts (key-value with"
-                        + " fast failover and fewer messages), repair (key-value while the logs of"
-                        + " all members are damaged), or consistency (members compare their stores,"
-                        + " some of which diverge). By default each seed of the mix runs the first"
-                        + " two, and the other families run key-value.")
+                        + " sessions with the store on a storage engine), shortcuts (key-value, at"
+                        + " times with one member that lacks fast failover), repair (key-value"
+                        + " while the logs of all members are damaged), or consistency (members"
+                        + " compare their stores, some of which diverge). By default each seed of"
+                        + " the mix runs the first two, and the other families run key-value.")
     @Nullable String workload;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            defaultValue = "shipped",
+            description =
+                    "What the members are made of: shipped (the default), as real members are, or"
+                            + " legacy, for seeds that were saved up to release 0.5.0.")
+    String profile = "shipped";
+
+    @Option(
+            names = "--variant",
+            paramLabel = "NAME",
+            completionCandidates = VariantNames.class,
+            description =
+                    "The accident or mix of releases besides the family's faults (default: each"
+                            + " seed draws one). One of: ${COMPLETION-CANDIDATES}.")
+    @Nullable String variant;
 
     @Option(
             names = "--mutants",
@@ -183,13 +205,20 @@ final class SimCommand implements Callable<Integer> {
         }
     }
 
+    /** Supplies the values of {@code --variant} for the help text. */
+    static final class VariantNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Variant.words().iterator();
+        }
+    }
+
     @Override
     public Integer call() throws InterruptedException, IOException {
-        Family chosen;
+        SeedSelection chosen;
         try {
-            chosen = Family.of(family);
-            family = chosen.displayName();
-            var unused = workloads(chosen);
+            chosen = select(Family.of(family), Profile.of(profile));
+            family = chosen.family().displayName();
         } catch (IllegalArgumentException unknown) {
             return Main.fail(String.valueOf(unknown.getMessage()));
         }
@@ -209,6 +238,15 @@ final class SimCommand implements Callable<Integer> {
         }
         if (workload != null && (write || mutants || !mutantIds.isEmpty())) {
             return Main.fail("--workload cannot be combined with --write, --mutants or --mutant");
+        }
+        if ((variant != null || chosen.profile() != Profile.SHIPPED)
+                && (write || mutants || !mutantIds.isEmpty())) {
+            return Main.fail(
+                    "--profile and --variant cannot be combined with --write, --mutants or"
+                            + " --mutant");
+        }
+        if (variant != null && file != null) {
+            return Main.fail("--variant cannot be combined with --file");
         }
         if (seed != null && mutantIds.size() == 1) {
             String id = mutantIds.getFirst();
@@ -233,10 +271,12 @@ final class SimCommand implements Callable<Integer> {
         return seed == null ? runMany(chosen) : runOne(chosen, seed);
     }
 
-    private List<WorkloadKind> workloads(Family chosen) {
-        return workload == null
-                ? WorkloadKind.defaults(chosen)
-                : List.of(WorkloadKind.of(workload));
+    private SeedSelection select(Family faults, Profile members) {
+        return new SeedSelection(
+                faults,
+                workload == null ? null : WorkloadKind.of(workload),
+                members,
+                variant == null ? null : Variant.of(variant));
     }
 
     private long lengthNanos() {
@@ -245,9 +285,9 @@ final class SimCommand implements Callable<Integer> {
 
     /** Runs each seed listed in the file, and shrinks the first one that fails. */
     private int runSeedFile(Path seeds) throws IOException, SavedSeed.UnusableSeedException {
-        for (SavedSeed next : SavedSeed.parse(Files.readAllLines(seeds))) {
+        for (SavedSeed next : SavedSeed.parse(Files.readAllLines(seeds), Profile.of(profile))) {
             family = next.family().displayName();
-            int exit = runOne(next.family(), next.seed());
+            int exit = runOne(select(next.family(), next.profile()), next.seed());
             if (exit != 0) {
                 return exit;
             }
@@ -255,10 +295,10 @@ final class SimCommand implements Callable<Integer> {
         return 0;
     }
 
-    private int runOne(Family chosen, long number) {
-        Scene scene = Draw.scene(chosen, number, lengthNanos());
-        for (WorkloadKind kind : workloads(chosen)) {
-            int exit = runOne(scene, kind);
+    private int runOne(SeedSelection chosen, long number) {
+        Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
+        for (RunPlan plan : chosen.plans(number)) {
+            int exit = runOne(scene, plan);
             if (exit != 0) {
                 return exit;
             }
@@ -266,9 +306,10 @@ final class SimCommand implements Callable<Integer> {
         return 0;
     }
 
-    private int runOne(Scene scene, WorkloadKind kind) {
-        World<?> world = kind.world(scene);
+    private int runOne(Scene scene, RunPlan plan) {
+        World<?> world = plan.world(scene);
         if (trace) {
+            print("running " + plan.options());
             world.withTrace(SimCommand::print);
         }
         World.Run run = world.run();
@@ -276,7 +317,9 @@ final class SimCommand implements Callable<Integer> {
                 "seed %d%s: %,d events, %.1f simulated s, %d leaders, %,d writes acknowledged, trace %016x"
                         .formatted(
                                 scene.seed(),
-                                kind == WorkloadKind.DATABASE ? " (database workload)" : "",
+                                plan.workload() == WorkloadKind.DATABASE
+                                        ? " (database workload)"
+                                        : "",
                                 run.events(),
                                 run.nanos() / 1e9,
                                 run.leaders(),
@@ -287,10 +330,10 @@ final class SimCommand implements Callable<Integer> {
                     "no invariant was violated, but the linearizability check of the client history"
                             + " was undecided");
         }
-        return run.violation() == null ? 0 : reportFailure(scene, kind, run, run.violation());
+        return run.violation() == null ? 0 : reportFailure(scene, plan, run, run.violation());
     }
 
-    private int runMany(Family chosen) throws InterruptedException, IOException {
+    private int runMany(SeedSelection chosen) throws InterruptedException, IOException {
         long last = seeds == null && minutes != null ? Long.MAX_VALUE : from + seedCount() - 1;
         long end =
                 minutes == null
@@ -307,16 +350,16 @@ final class SimCommand implements Callable<Integer> {
                 new ParallelTasks<>(n -> run(chosen, n), aggregator.nextSeed(), last, threads)) {
             while (aggregator.nextSeed() <= last && System.nanoTime() < end) {
                 SeedResult done = workers.next();
+                List<RunPlan> plans = chosen.plans(done.scene().seed());
                 if (done.run().violation() != null) {
                     checkpoint.delete();
-                    WorkloadKind first = workloads(chosen).getFirst();
+                    RunPlan first = plans.getFirst();
                     return reportFailure(done.scene(), first, done.run(), done.run().violation());
                 }
                 World.Run second = done.databaseRun();
                 if (second != null && second.violation() != null) {
                     checkpoint.delete();
-                    return reportFailure(
-                            done.scene(), WorkloadKind.DATABASE, second, second.violation());
+                    return reportFailure(done.scene(), plans.getLast(), second, second.violation());
                 }
                 String missed = MinimumActivity.shortfall(done.run());
                 if (missed != null) {
@@ -333,16 +376,20 @@ final class SimCommand implements Callable<Integer> {
         }
         int exit =
                 report(aggregator.statistics(), (double) aggregator.elapsedNanos() / SECOND_NANOS);
-        if (exit == 0 && workloads(chosen).contains(WorkloadKind.DATABASE)) {
-            exit = CoverageChecks.checkDatabaseCoverage(aggregator.statistics(), chosen);
+        if (exit == 0 && chosen.workloads().contains(WorkloadKind.DATABASE)) {
+            exit = CoverageChecks.checkDatabaseCoverage(aggregator.statistics(), chosen.family());
         }
         if (exit == 0) {
             exit =
                     CoverageChecks.checkDurableCoverage(
-                            aggregator.statistics(), chosen, workloads(chosen).getFirst());
+                            aggregator.statistics(),
+                            chosen.family(),
+                            chosen.workloads().getFirst());
         }
-        if (exit == 0 && workloads(chosen).contains(WorkloadKind.CONSISTENCY)) {
-            exit = CoverageChecks.checkConsistencyCoverage(aggregator.statistics(), chosen);
+        if (exit == 0 && chosen.workloads().contains(WorkloadKind.CONSISTENCY)) {
+            exit =
+                    CoverageChecks.checkConsistencyCoverage(
+                            aggregator.statistics(), chosen.family());
         }
         if (write && exit == 0) {
             Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();
@@ -367,6 +414,14 @@ final class SimCommand implements Callable<Integer> {
             options += " --workload " + workload;
             name = workload + "-" + name;
         }
+        if (variant != null) {
+            options += " --variant " + variant;
+            name = "variant-" + variant + "-" + name;
+        }
+        if (Profile.of(profile) != Profile.SHIPPED) {
+            options += " --profile " + profile;
+            name = profile + "-" + name;
+        }
         Path root = Path.of(System.getProperty("jangada.root", ""));
         Path file =
                 checkpointFile == null ? root.resolve("target/sim").resolve(name) : checkpointFile;
@@ -386,15 +441,15 @@ final class SimCommand implements Callable<Integer> {
         }
     }
 
-    private SeedResult run(Family chosen, long number) {
+    private SeedResult run(SeedSelection chosen, long number) {
         long started = System.nanoTime();
-        Scene scene = Draw.scene(chosen, number, lengthNanos());
-        List<WorkloadKind> kinds = workloads(chosen);
-        World.Run first = kinds.getFirst().world(scene).run();
+        Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
+        List<RunPlan> plans = chosen.plans(number);
+        World.Run first = plans.getFirst().world(scene).run();
         long nanos = System.nanoTime() - started;
-        return kinds.size() == 1 || first.violation() != null
+        return plans.size() == 1 || first.violation() != null
                 ? new SeedResult(scene, first, nanos)
-                : new SeedResult(scene, first, nanos, WorkloadKind.DATABASE.world(scene).run());
+                : new SeedResult(scene, first, nanos, plans.getLast().world(scene).run());
     }
 
     private long seedCount() {
@@ -414,21 +469,22 @@ final class SimCommand implements Callable<Integer> {
         return CoverageChecks.checkCoverage(statistics);
     }
 
-    private int reportFailure(Scene scene, WorkloadKind kind, World.Run run, Violation violation) {
+    private int reportFailure(Scene scene, RunPlan plan, World.Run run, Violation violation) {
         print("");
         print("seed %d: %s".formatted(scene.seed(), violation));
         print(
-                "to reproduce: ./jangada sim --family %s --seed %d%s --worlds %d --workload %s"
+                "to reproduce: ./jangada sim --family %s --seed %d%s --worlds %d %s"
                         .formatted(
                                 family,
                                 scene.seed(),
                                 longer ? " --long" : "",
                                 Draw.WORLDS,
-                                kind.word()));
+                                plan.options()));
         List<FailureTrace> traces = new ArrayList<>();
-        FailureReport.lines(scene, kind, run.nanos(), violation, traces::add)
+        FailureReport.lines(scene, plan, run.nanos(), violation, traces::add)
                 .forEach(SimCommand::print);
-        Path saved = failureFile("%s-%d-%s".formatted(family, scene.seed(), kind.word()));
+        Path saved =
+                failureFile("%s-%d-%s".formatted(family, scene.seed(), plan.workload().word()));
         traces.forEach(steps -> save(steps, saved));
         return 1;
     }

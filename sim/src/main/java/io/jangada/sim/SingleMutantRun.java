@@ -5,6 +5,7 @@ import io.jangada.sim.mutants.Mutant;
 import io.jangada.sim.mutants.MutantCatalogue;
 import io.jangada.sim.mutants.MutantCompiler;
 import io.jangada.sim.mutants.MutantEngine;
+import io.jangada.sim.seed.SeedSelection;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -25,11 +26,10 @@ final class SingleMutantRun {
                 if (mutant.id().equals(id) && mutant.skipReason() == null) {
                     String family = mutant.engine() == MutantEngine.SIM ? mutant.argument() : "mix";
                     try (URLClassLoader loader = workshop.loader(workshop.compile(mutant))) {
-                        String options = "--family " + family.replace(" ", " --workload ");
                         List<String> arguments =
                                 new ArrayList<>(List.of("sim", "--failure-file=" + failureFile));
-                        arguments.addAll(
-                                List.of(("--seed " + seed + " " + options).split(" ", -1)));
+                        arguments.add("--seed=" + seed);
+                        arguments.addAll(SeedSelection.parse(family).arguments());
                         return run(loader, arguments.toArray(String[]::new));
                     }
                 }

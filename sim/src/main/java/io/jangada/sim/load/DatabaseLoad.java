@@ -5,8 +5,7 @@ import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.MachineStorage;
-import io.jangada.sim.world.Workload;
-import io.jangada.sim.world.World;
+import io.jangada.sim.world.StoreWorkload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ import java.util.List;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class DatabaseLoad implements Workload<Result> {
+public final class DatabaseLoad implements StoreWorkload<Result> {
     private final KeyValueLoad.Size size;
     private final ViolationReporter reporter = new ViolationReporter();
     private final ReferenceLog log = new ReferenceLog(reporter);
@@ -47,9 +46,7 @@ public final class DatabaseLoad implements Workload<Result> {
         return new CheckedReplica(new Database(), log, reporter);
     }
 
-    /**
-     * Returns a host's storage for {@link World#withDurableMachines}: the database on an engine.
-     */
+    @Override
     public MachineStorage<Result> onEngine(MachineStorage.Host host) {
         return new EngineStorage(host, database -> new CheckedReplica(database, log, reporter));
     }

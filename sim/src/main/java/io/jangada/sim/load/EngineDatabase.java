@@ -51,6 +51,10 @@ final class EngineDatabase implements DurableStateMachine<Result> {
         this.choice = choice;
     }
 
+    Store store() {
+        return database.store();
+    }
+
     Checker checker() {
         return checker;
     }

@@ -8,6 +8,8 @@ import io.jangada.database.Commands;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.node.Outcome;
+import io.jangada.node.session.RequestId;
+import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.history.Condition;
 import io.jangada.sim.history.Operation;
@@ -36,6 +38,7 @@ final class KeyValueClient {
     private final int number;
     private final Choice choice;
     private final Endpoints endpoints;
+    private final @Nullable KeyValueSession session;
 
     /**
      * The last mod revision that this client saw of each key, for the comparisons of its
@@ -48,11 +51,17 @@ final class KeyValueClient {
     /** The request in flight, as an operation with an unknown outcome. */
     private @Nullable Operation inFlight;
 
-    KeyValueClient(KeyValueLoad load, Cluster<Result> cluster, KeyValueLoad.Size size, int number) {
+    KeyValueClient(
+            KeyValueLoad load,
+            Cluster<Result> cluster,
+            KeyValueLoad.Size size,
+            int number,
+            boolean usesSession) {
         this.load = load;
         this.cluster = cluster;
         this.size = size;
         this.number = number;
+        this.session = usesSession ? new KeyValueSession(cluster) : null;
         this.choice = cluster.choice("client", number);
         this.endpoints = new Endpoints(cluster.members(), number % cluster.members());
     }
@@ -116,6 +125,11 @@ final class KeyValueClient {
         private final long invoked;
         private final long deadline;
         private final boolean idempotent;
+        private final @Nullable RequestId id;
+
+        /** Whether an attempt in a session has ended with an unknown outcome. */
+        private boolean mayHaveBeenApplied;
+
         private int attempts;
         private int timeouts;
 
@@ -129,7 +143,9 @@ final class KeyValueClient {
             this.request = request;
             this.invoked = invoked;
             this.deadline = invoked + TIMEOUT_NANOS;
-            this.idempotent = request instanceof Request.Get;
+            boolean reads = request instanceof Request.Get;
+            this.id = reads || session == null ? null : session.nextRequest();
+            this.idempotent = reads || id != null;
         }
 
         void attempt() {
@@ -146,16 +162,25 @@ final class KeyValueClient {
                 cluster.<Result>read(
                         member,
                         machine ->
-                                KeyValueLoad.database(machine)
-                                        .store()
+                                KeyValueLoad.store(machine)
                                         .range(Range.of(HistoryMapper.span(get.key()))),
+                        answer -> onResponse(attemptGeneration, member, answer));
+            } else if (session != null && id != null) {
+                session.propose(
+                        member,
+                        id,
+                        command(),
                         answer -> onResponse(attemptGeneration, member, answer));
             } else {
                 cluster.propose(
                         member,
-                        Commands.encode(HistoryMapper.command(request), QUOTA_BYTES),
+                        command(),
                         answer -> onResponse(attemptGeneration, member, result(answer)));
             }
+        }
+
+        private Bytes command() {
+            return Commands.encode(HistoryMapper.command(request), QUOTA_BYTES);
         }
 
         private static Answer<Result> result(Answer<Outcome.Applied<Result>> answer) {
@@ -182,6 +207,7 @@ final class KeyValueClient {
                 return;
             }
             int next = ++generation;
+            mayHaveBeenApplied |= id != null && how != Failure.NOT_SENT && how != Failure.REFUSED;
             timeouts += how == Failure.SLOW ? 1 : 0;
             long now = cluster.now();
             endpoints.failed(member, now, choice.unit());
@@ -198,7 +224,7 @@ final class KeyValueClient {
                                 });
                 case Decision.GiveUp(var outcome) ->
                         end(
-                                outcome == Decision.Outcome.FAILED
+                                outcome == Decision.Outcome.FAILED && !mayHaveBeenApplied
                                         ? Operation.failed(number, request, invoked)
                                         : Operation.unknown(number, request, invoked));
             }

@@ -1,7 +1,9 @@
 package io.jangada.sim.load;
 
 import io.jangada.database.Database;
+import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
+import io.jangada.kv.Store;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -13,7 +15,8 @@ import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.RevisionOrderChecker;
 import io.jangada.sim.history.Wgl;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
+import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.world.StoreWorkload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +29,7 @@ import java.util.TreeMap;
  * transactions on a few shared keys, one at a time, and retries as the product's client does. The
  * recorded history is checked for linearizability at the end. One object serves one run.
  */
-public final class KeyValueLoad implements Workload<Result> {
+public final class KeyValueLoad implements StoreWorkload<Result> {
     /**
      * The size of a workload.
      *
@@ -47,6 +50,7 @@ public final class KeyValueLoad implements Workload<Result> {
     private final List<KeyValueClient> clients = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
     private final TreeMap<Long, CommittedRevision> committed = new TreeMap<>();
+    private boolean sessions;
     private boolean stopped;
     private long acknowledged;
     private boolean undecided;
@@ -69,6 +73,33 @@ public final class KeyValueLoad implements Workload<Result> {
         return new RecordingDatabase(new Database());
     }
 
+    @Override
+    public MachineStorage<Result> onEngine(MachineStorage.Host host) {
+        return new EngineStorage(host, this::recorder);
+    }
+
+    private EngineDatabase.Checker recorder(DurableDatabase database) {
+        return (index, command) -> {
+            long before = database.store().revision();
+            Result result = database.apply(index, command);
+            recordRevision(database.store(), before);
+            return result;
+        };
+    }
+
+    private void recordRevision(Store store, long before) {
+        long revision = store.revision();
+        if (revision != before && !committed.containsKey(revision)) {
+            committed.put(revision, HistoryMapper.commit(store, revision));
+        }
+    }
+
+    /** Every other client then writes in a session, and the rest without, as etcd's clients do. */
+    @Override
+    public void enableSessions() {
+        sessions = true;
+    }
+
     /**
      * The product's database, which also records the changes of each revision when the first member
      * applies it.
@@ -84,10 +115,7 @@ public final class KeyValueLoad implements Workload<Result> {
         public Result apply(long index, Bytes command) {
             long before = database.store().revision();
             Result result = database.apply(index, command);
-            long revision = database.store().revision();
-            if (revision != before && !committed.containsKey(revision)) {
-                committed.put(revision, HistoryMapper.commit(database.store(), revision));
-            }
+            recordRevision(database.store(), before);
             return result;
         }
 
@@ -114,12 +142,15 @@ public final class KeyValueLoad implements Workload<Result> {
 
     /** Returns the store's revision. {@code machine} must have been created by this workload. */
     public static long revision(StateMachine<Result> machine) {
-        return database(machine).store().revision();
+        return store(machine).revision();
     }
 
-    static Database database(StateMachine<Result> machine) {
+    static Store store(StateMachine<Result> machine) {
+        if (machine instanceof EngineDatabase onEngine) {
+            return onEngine.store();
+        }
         if (machine instanceof RecordingDatabase recording) {
-            return recording.database;
+            return recording.database.store();
         }
         throw new IllegalArgumentException("the state machine was not created by KeyValueLoad");
     }
@@ -132,7 +163,8 @@ public final class KeyValueLoad implements Workload<Result> {
     @Override
     public void start(Cluster<Result> cluster) {
         for (int i = 0; i < size.clients(); i++) {
-            KeyValueClient client = new KeyValueClient(this, cluster, size, i);
+            KeyValueClient client =
+                    new KeyValueClient(this, cluster, size, i, sessions && i % 2 == 0);
             clients.add(client);
             client.scheduleNext();
         }

@@ -11,10 +11,11 @@ import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.SessionLifetimeCheck;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.StoreWorkload;
 import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import java.util.Objects;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class SessionLoad implements Workload<Result> {
+public final class SessionLoad implements StoreWorkload<Result> {
     /** The limit of the session table that a further client exceeds. */
     public enum Flood {
         NONE,
@@ -95,8 +96,12 @@ public final class SessionLoad implements Workload<Result> {
     public static World<Result> durableDatabaseWorld(
             long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
-        return load.world(seed, setup, faults)
-                .withDurableMachines(host -> new EngineStorage(host, load::checker));
+        return load.world(seed, setup, faults).withDurableMachines(load::onEngine);
+    }
+
+    @Override
+    public MachineStorage<Result> onEngine(MachineStorage.Host host) {
+        return new EngineStorage(host, this::checker);
     }
 
     private EngineDatabase.Checker checker(DurableDatabase database) {

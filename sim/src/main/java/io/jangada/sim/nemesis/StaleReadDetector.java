@@ -6,7 +6,8 @@ import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.Response;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
+import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.world.StoreWorkload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  * for each response without a timeout. The normal clients fail over quickly, so they never see the
  * response of a member that was paused.
  */
-final class StaleReadDetector implements Workload<Result> {
+final class StaleReadDetector implements StoreWorkload<Result> {
     private static final long INTERVAL_NANOS = 20 * FaultScenarioRun.MS;
 
     private final KeyValueLoad load;
@@ -99,6 +100,16 @@ final class StaleReadDetector implements Workload<Result> {
     @Override
     public StateMachine<Result> machine() {
         return load.machine();
+    }
+
+    @Override
+    public MachineStorage<Result> onEngine(MachineStorage.Host host) {
+        return load.onEngine(host);
+    }
+
+    @Override
+    public void enableSessions() {
+        load.enableSessions();
     }
 
     @Override

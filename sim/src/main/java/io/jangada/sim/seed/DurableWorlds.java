@@ -56,7 +56,8 @@ final class DurableWorlds {
         return rolling ? world.withRollingUpgrade() : world.withLatestClusterVersion();
     }
 
-    private static Setup setup(Scene scene) {
+    /** Returns the scene's setup with small snapshot chunks. */
+    static Setup setup(Scene scene) {
         Setup setup = scene.setup();
         Limits limits = setup.limits();
         return new Setup(

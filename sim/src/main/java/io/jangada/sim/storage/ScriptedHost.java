@@ -176,7 +176,7 @@ final class ScriptedHost {
                 id, storage.hardState(), storage.prevTerm(), storage.log(), storage.suspectFrom());
         machine = new CommandListMachine(oracle, id);
         Member<Integer> started =
-                new Member<>(
+                Member.assemble(
                         Config.of(id, ThreeMemberCluster.MEMBERS, CORE)
                                 .withFlightRecorder(0)
                                 .withSnapshots(SNAPSHOTS),
@@ -189,8 +189,7 @@ final class ScriptedHost {
                         Member.Wakes.NONE,
                         new Member.Instruments(
                                 Member.Instruments.NONE.probes(), new OracleObserver()),
-                        cluster.versions(),
-                        false);
+                        cluster.versions());
         started.setScrubPolicy(SCRUB);
         member = started;
         cluster.connect(this);

@@ -1,5 +1,6 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
@@ -18,10 +19,10 @@ import java.util.function.Supplier;
 
 /**
  * The connections between the hosts, as the product's {@link BootGuard} allows them. Frames pass
- * only after an accepted hello. Answers get lost, connections stay half-open after a crash, and the
- * power fails while a guard writes. Checks B2.
+ * only after an accepted hello. Connections stay half-open after a crash. A process of the old
+ * release has no guard, so its hellos pass in both directions. Checks B2.
  */
-final class BootHandshakes {
+final class BootHandshakes implements Extension {
     private static final double ANSWERS_LOST = 0.1;
     private static final double WRITES_INTERRUPTED = 0.05;
     private static final int WRITE_OPERATIONS = 5;
@@ -42,17 +43,15 @@ final class BootHandshakes {
 
     private final World<?> world;
     private final Choice choice;
-    private final IntPredicate mayBeRefused;
     private final Link[][] links;
     private final TreeMap<Integer, Boot> boots = new TreeMap<>();
 
-    /**
-     * @param mayBeRefused whether the host with this number runs on a replaced disk
-     */
-    BootHandshakes(World<?> world, Choice choice, IntPredicate mayBeRefused) {
+    private IntPredicate mayBeRefused = number -> false;
+    private boolean faulty;
+
+    BootHandshakes(World<?> world) {
         this.world = world;
-        this.choice = choice;
-        this.mayBeRefused = mayBeRefused;
+        this.choice = world.choice("rollbacks");
         int hosts = world.hosts().size();
         this.links = new Link[hosts][hosts];
         for (Link[] row : links) {
@@ -62,16 +61,40 @@ final class BootHandshakes {
         }
     }
 
+    /** Exempts the hosts whose numbers match from B2, because they run on replaced disks. */
+    void allowRefusalOf(IntPredicate replaced) {
+        mayBeRefused = mayBeRefused.or(replaced);
+    }
+
+    /**
+     * Loses answers, repeats hellos on open connections, and cuts the power while a guard writes.
+     * Returns the stream that these faults are drawn from.
+     */
+    Choice injectFaults() {
+        faulty = true;
+        return choice;
+    }
+
+    private boolean happens(double fault) {
+        return faulty && choice.happens(fault);
+    }
+
+    @Override
+    public void begin() {
+        round();
+    }
+
     /** Boots a disk that no host runs on. */
     BootGuard open(Disk disk, Identity identity) throws IOException {
         return BootGuard.open(disk, identity, choice::bits, world.eventQueue()::now);
     }
 
-    /** Records the boot of a host's new process. */
-    BootGuard boot(SimHost<?> host, Identity identity) throws IOException {
-        BootGuard guard = open(host.disk, identity);
-        boots.put(host.number, new Boot(guard, identity));
-        return guard;
+    @Override
+    public void onBoot(SimHost<?> host, Identity identity) throws IOException {
+        host.bootGuard = host.release == Release.OLD ? null : open(host.disk, identity);
+        if (host.bootGuard != null) {
+            boots.put(host.number, new Boot(host.bootGuard, identity));
+        }
     }
 
     /** The guard of the host's latest process. */
@@ -101,15 +124,20 @@ final class BootHandshakes {
         return links[from.number][to.number].open;
     }
 
-    /** Whether a frame that arrives at {@code to} reaches its member. */
-    boolean delivers(SimHost<?> from, SimHost<?> to) {
+    @Override
+    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+        return isOpen(from, to);
+    }
+
+    @Override
+    public boolean onArrival(SimHost<?> from, SimHost<?> to, Frame frame) {
         Link link = links[from.number][to.number];
         BootGuard.Connection inbound = link.inbound;
         if (inbound != null && inbound.isFenced()) {
             close(link);
             return false;
         }
-        return inbound != null && inbound.isMutual();
+        return inbound == null ? link.open : inbound.isMutual();
     }
 
     private static void close(Link link) {
@@ -120,7 +148,8 @@ final class BootHandshakes {
         link.open = false;
     }
 
-    void onCrash(SimHost<?> host) {
+    @Override
+    public void onCrash(SimHost<?> host) {
         for (SimHost<?> peer : world.hosts()) {
             close(links[peer.number][host.number]);
             Link outbound = links[host.number][peer.number];
@@ -142,10 +171,11 @@ final class BootHandshakes {
     }
 
     /** Lets each member send a hello to each peer, and schedules the next round. */
-    void round() {
+    private void round() {
         for (SimHost<?> from : world.hosts()) {
             for (SimHost<?> to : world.hosts()) {
-                if (from.isUp() && !from.isPaused() && isReachable(from, to)) {
+                boolean due = faulty || !isOpen(from, to);
+                if (due && from.isUp() && !from.isPaused() && isReachable(from, to)) {
                     hello(from, to);
                 }
             }
@@ -162,7 +192,11 @@ final class BootHandshakes {
     }
 
     private void hello(SimHost<?> from, SimHost<?> to) {
-        BootGuard caller = guard(from);
+        BootGuard caller = from.bootGuard;
+        if (caller == null || to.bootGuard == null) {
+            connect(from, to, null);
+            return;
+        }
         BootClaim claim = caller.claim();
         Ruling ruling = write(to, () -> guard(to).judge(from.id, claim, 0, true));
         if (ruling == null) {
@@ -171,11 +205,8 @@ final class BootHandshakes {
         Link link = links[from.number][to.number];
         if (ruling instanceof Ruling.Accepted) {
             link.accepted = claim;
-            if (!link.open && !choice.happens(ANSWERS_LOST)) {
-                close(link);
-                link.inbound = guard(to).connect(from.id, claim);
-                link.open = true;
-                caller.onAcceptedBy(to.id);
+            if (!link.open && !happens(ANSWERS_LOST)) {
+                connect(from, to, claim);
             }
             return;
         }
@@ -189,9 +220,20 @@ final class BootHandshakes {
                                         .formatted(to.id, from.id, cause));
             }
         }
-        if (!choice.happens(ANSWERS_LOST)) {
+        if (!happens(ANSWERS_LOST)) {
             answer(from, to, ruling);
         }
+    }
+
+    private void connect(SimHost<?> from, SimHost<?> to, @Nullable BootClaim claim) {
+        Link link = links[from.number][to.number];
+        close(link);
+        link.inbound = claim == null ? null : guard(to).connect(from.id, claim);
+        link.open = true;
+        if (from.bootGuard != null) {
+            from.bootGuard.onAcceptedBy(to.id);
+        }
+        world.onConnected(from, to);
     }
 
     private void answer(SimHost<?> from, SimHost<?> to, Ruling ruling) {
@@ -209,7 +251,7 @@ final class BootHandshakes {
 
     /** Calls a guard that may write. Returns null if the host went down meanwhile. */
     private <T> @Nullable T write(SimHost<?> host, Supplier<T> call) {
-        boolean interrupted = choice.happens(WRITES_INTERRUPTED);
+        boolean interrupted = happens(WRITES_INTERRUPTED);
         host.diskFaults.beginRecovery(interrupted ? choice.below(WRITE_OPERATIONS) : -1);
         host.crashPoints.beginAgentRun();
         try {

@@ -27,9 +27,10 @@ import java.util.function.BooleanSupplier;
  * the member later. Checks B1 and B3.
  *
  * <p>A disk is replaced only when every peer has the evidence, since the cluster cannot be safe
- * otherwise. A second copy of a disk runs no member: it only sends hellos.
+ * otherwise. A second copy of a disk runs no member: it only sends hellos. A replaced disk has no
+ * durable state machine, so its member rebuilds that.
  */
-final class DiskRollbacks {
+final class DiskRollbacks implements Extension {
     /** What happens to a disk. */
     private enum Kind {
         WIPED,
@@ -60,20 +61,23 @@ final class DiskRollbacks {
     private @Nullable Victim victim;
     private @Nullable SecondCopy replaced;
 
-    DiskRollbacks(World<?> world, Choice choice) {
+    DiskRollbacks(World<?> world) {
         this.world = world;
-        this.choice = choice;
-        this.handshakes = new BootHandshakes(world, choice, this::awaitsReadmission);
+        this.handshakes = world.find(BootHandshakes.class).orElseThrow();
+        this.choice = handshakes.injectFaults();
+        handshakes.allowRefusalOf(this::awaitsReadmission);
     }
 
-    BootHandshakes handshakes() {
-        return handshakes;
+    /** A re-admission may be pending, which needs a majority without its member. */
+    @Override
+    public boolean needsAllHosts() {
+        return true;
     }
 
-    /** Starts the hellos and, if the cluster can spare a member, the operator. */
-    void begin(List<Trouble> faults) {
-        handshakes.round();
-        boolean corrupts = faults.stream().anyMatch(DiskRollbacks::corrupts);
+    /** Starts the operator, if the cluster can spare a member. */
+    @Override
+    public void begin() {
+        boolean corrupts = world.faults().stream().anyMatch(DiskRollbacks::corrupts);
         if (world.setup().voters() >= VOTERS_MIN && !world.setup().changes() && !corrupts) {
             later(this::nextEpisode);
             replacedCopyRound();
@@ -212,6 +216,9 @@ final class DiskRollbacks {
         Victim next = new Victim(host, readmission, world.oracle().committed());
         victim = next;
         host.disk.replaceWith(contents);
+        if (host.durable != null) {
+            host.durable.discardState();
+        }
         world.oracle().diskReplaced(host.id);
         world.eventQueue().after(choice.between(1, electionTimeout()), host::start);
         if (choice.happens(0.5)) { // The victim's vote could now elect a member that lags.
@@ -271,8 +278,8 @@ final class DiskRollbacks {
                 && handshakes.guard(current.host()).claim().readmission() <= current.readmission();
     }
 
-    /** Whether a member had the right to stop itself for this reason. */
-    boolean acceptStop(SimHost<?> host, String reason) {
+    @Override
+    public boolean acceptStop(SimHost<?> host, String reason) {
         Victim current = victim;
         return current != null
                 && current.host().number == host.number
@@ -280,10 +287,11 @@ final class DiskRollbacks {
     }
 
     /** Checks a frame that a connection takes. */
-    void onSend(SimHost<?> from, Frame frame) {
+    @Override
+    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
         Victim current = victim;
         if (current == null || current.host().number != from.number) {
-            return;
+            return true;
         }
         boolean votes =
                 switch (frame.message()) {
@@ -301,6 +309,7 @@ final class DiskRollbacks {
                             "%s sent %s from a replaced disk, before it was re-admitted and had caught up"
                                     .formatted(from.id, frame.message()));
         }
+        return true;
     }
 
     private BootGuard boot(SimDisk disk, Identity identity) {

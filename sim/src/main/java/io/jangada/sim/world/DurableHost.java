@@ -98,12 +98,17 @@ final class DurableHost<R> implements MachineStorage.Host {
         storage.crash(powerCut);
     }
 
+    /** Discards the state machine's state while the host is down. */
+    void discardState() {
+        storage.discard();
+        check.onStateLost();
+    }
+
     /** Stops the member, discards its state machine's state, and starts it again. */
     void loseState() {
         world.trace("!", host.id, "loses the state of its state machine");
         host.crash();
-        storage.discard();
-        check.onStateLost();
+        discardState();
         world.eventQueue()
                 .after(choice.between(1, world.setup().core().electionTimeoutMin()), host::start);
     }

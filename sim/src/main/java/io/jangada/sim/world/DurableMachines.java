@@ -1,137 +1,64 @@
 package io.jangada.sim.world;
 
-import io.jangada.node.Member;
-import io.jangada.raft.Members;
+import io.jangada.node.Frame;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/**
- * The durable state machines of a cluster, and what happens to them besides the scene's faults:
- * backups, requests for a snapshot, and the loss of a machine's whole state.
- */
-final class DurableMachines<R> {
-    private static final long SECOND = 1_000_000_000L;
-    private static final int VOTERS_TO_SURVIVE_LOSS = 3;
-
-    private final World<R> world;
-    private final Choice choice;
+/** Gives each host a durable state machine, and feeds its {@link DurabilityCheck}. */
+final class DurableMachines<R> implements Extension {
     private final List<DurableHost<R>> hosts = new ArrayList<>();
 
-    /** A change to too few voters may reach a log at any time after its request. */
-    private boolean shrinkRequested;
-
-    DurableMachines(
-            World<R> world, long seed, Function<MachineStorage.Host, MachineStorage<R>> storage) {
-        this.world = world;
-        this.choice = KeyedRandom.of(seed, "durable machines", 0);
+    DurableMachines(World<R> world, Function<MachineStorage.Host, MachineStorage<R>> storage) {
         TreeMap<Long, Long> states = new TreeMap<>();
         for (SimHost<R> host : world.hosts()) {
-            Choice own = KeyedRandom.of(seed, "machine storage", host.number);
+            Choice own = world.choice("machine storage", host.number);
             DurabilityCheck check = new DurabilityCheck(world, host, states);
-            hosts.add(new DurableHost<>(world, host, own, check, storage));
+            host.durable = new DurableHost<>(world, host, own, check, storage);
+            hosts.add(host.durable);
         }
     }
 
-    DurableHost<R> of(SimHost<R> host) {
-        return hosts.get(host.number);
-    }
-
-    void begin() {
+    @Override
+    public void begin() {
         hosts.forEach(DurableHost::scheduleFlush);
-        repeat(4 * SECOND, this::requestSnapshot);
-        if (choice.happens(0.6) && hosts.stream().noneMatch(DurableHost::discardsOwnState)) {
-            repeat(30 * SECOND, this::loseState);
-        }
     }
 
-    /** Runs {@code action} at random intervals of up to {@code nanos} during the fault phase. */
-    private void repeat(long nanos, Runnable action) {
-        long at = world.eventQueue().now() + choice.between(1, nanos);
-        if (at < world.setup().troubled()) {
-            world.eventQueue()
-                    .at(
-                            at,
-                            () -> {
-                                action.run();
-                                repeat(nanos, action);
-                            });
-        }
+    @Override
+    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+        check(host).onRecovered(recovered);
     }
 
-    /** Prefers a member that has just started, because its machine may be ahead of it. */
-    private void requestSnapshot() {
-        SimHost<R> host =
-                world.hosts().stream()
-                        .filter(DurableMachines::isStarting)
-                        .filter(each -> choice.happens(0.5))
-                        .findFirst()
-                        .orElse(world.hosts().get(choice.below(hosts.size())));
-        Member<R> member = host.member();
-        if (member == null) {
-            return;
-        }
-        if (choice.happens(0.2)) {
-            var unused = member.saveSnapshot();
-        } else {
-            DurabilityCheck check = of(host).check();
-            check.onBackupRequested();
-            var unused =
-                    member.snapshot()
-                            .thenAccept(check::onBackup)
-                            .exceptionally(thrown -> {
-                                world.oracle().report("I23", "reading a backup threw " + thrown);
-                                return null;
-                            });
-        }
+    @Override
+    public void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        check(host).onStep(raft, input, outputs);
     }
 
-    private static boolean isStarting(SimHost<?> host) {
-        Member<?> member = host.member();
-        return member != null && !member.hasCaughtUp();
+    @Override
+    public boolean onArrival(SimHost<?> from, SimHost<?> to, Frame frame) {
+        check(to).onReceive(frame);
+        return true;
     }
 
-    private void loseState() {
-        SimHost<R> host = world.hosts().get(choice.below(hosts.size()));
-        if (!world.setup().changes()) {
-            // The minority whose disks other faults may corrupt, so that a majority stays intact.
-            int minority = (hosts.size() - 1) / 2;
-            if (minority > 0) {
-                hosts.get(host.number % minority).loseState();
-            }
-        } else if (!shrinkRequested
-                && world.hosts().stream().allMatch(this::toleratesLoss)
-                && world.hosts().stream().noneMatch(this::isDamaged)) {
-            of(host).loseState();
-        }
+    /**
+     * A member that has lost its machine's state may not vote, so it needs a majority of others.
+     */
+    @Override
+    public boolean needsAllHosts() {
+        return hosts.stream()
+                .anyMatch(each -> each.check().isRebuilding() || each.discardsOwnState());
     }
 
-    /** Any member's configuration may be the one that the next election uses. */
-    private boolean toleratesLoss(SimHost<R> host) {
-        Members members = world.oracle().members(host.id);
-        return members.voters().isEmpty() || toleratesLoss(members);
-    }
-
-    private static boolean toleratesLoss(Members members) {
-        return members.voters().size() >= VOTERS_TO_SURVIVE_LOSS
-                && (!members.isJoint() || members.outgoing().size() >= VOTERS_TO_SURVIVE_LOSS);
-    }
-
-    /** A member that has lost its state does not vote, so the others must remain a majority. */
-    boolean admitChange(Members next) {
-        if (toleratesLoss(next)) {
-            return true;
-        }
-        boolean admitted = hosts.stream().noneMatch(each -> each.check().isRebuilding());
-        shrinkRequested |= admitted;
-        return admitted;
-    }
-
-    private boolean isDamaged(SimHost<R> host) {
-        return host.corrupted || of(host).check().isRebuilding();
+    private DurabilityCheck check(SimHost<?> host) {
+        return hosts.get(host.number).check();
     }
 }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * Frames do not wait for the verdict, because the protocol has to be safe without it. While a host
  * is down, its machine takes part as if it had been started on an empty data directory.
  */
-final class HandshakeSimulation {
+final class HandshakeSimulation implements Extension {
     private static final int HEARTBEATS_PER_ROUND = 3;
 
     /** How many entries a wiped sole initial member commits by itself in each round. */
@@ -88,8 +88,13 @@ final class HandshakeSimulation {
         return endpoint;
     }
 
+    @Override
+    public void begin() {
+        round();
+    }
+
     /** Runs one round of hellos and schedules the next. */
-    void round() {
+    private void round() {
         for (SimHost<?> host : world.hosts()) {
             Endpoint endpoint = started.get(host.id);
             if (endpoint == null) {

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A workload's own liveness condition, which the healing phase awaits once the clients are idle.
+ * A liveness condition of a workload or an extension, which the healing phase awaits once the
+ * clients are idle.
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */

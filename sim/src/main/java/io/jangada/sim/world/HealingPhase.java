@@ -30,15 +30,15 @@ final class HealingPhase<R> {
 
     private final World<R> world;
     private final Choice choice;
-    private @Nullable HealingGoal goal;
+    private final List<HealingGoal> goals = new ArrayList<>();
 
     HealingPhase(World<R> world, Choice choice) {
         this.world = world;
         this.choice = choice;
     }
 
-    void setGoal(HealingGoal goal) {
-        this.goal = goal;
+    void addGoal(HealingGoal goal) {
+        goals.add(goal);
     }
 
     void run() {
@@ -72,7 +72,7 @@ final class HealingPhase<R> {
             world.workload().stop();
             boolean converged =
                     await("every client has its response", world.workload()::isIdle)
-                            && awaitGoal(healthy)
+                            && goals.stream().allMatch(goal -> awaitGoal(goal, healthy))
                             && await(
                                     "all members have converged under one leader",
                                     () ->
@@ -96,16 +96,12 @@ final class HealingPhase<R> {
                 () ->
                         healthy.stream()
                                 .filter(this::mustParticipate)
-                                .map(world::durableHost)
+                                .map(host -> host.durable)
                                 .allMatch(host ->
                                         host == null || host.check().lastCommand() > committed));
     }
 
-    private boolean awaitGoal(List<SimHost<R>> healthy) {
-        HealingGoal awaited = goal;
-        if (awaited == null) {
-            return true;
-        }
+    private boolean awaitGoal(HealingGoal awaited, List<SimHost<R>> healthy) {
         boolean reached =
                 awaitNothingMissing(awaited.invariant(), () -> awaited.missing(members(healthy)));
         if (reached) {
@@ -116,7 +112,7 @@ final class HealingPhase<R> {
 
     /** Waits until each member has scrubbed its whole log once more, and knows of no damage. */
     private boolean awaitRepairs(List<SimHost<R>> healthy) {
-        if (!world.damagesLogs()) {
+        if (world.find(LogDamageInjector.class).isEmpty()) {
             return true;
         }
         for (SimHost<R> host : healthy) {
@@ -208,22 +204,12 @@ final class HealingPhase<R> {
         }
         int majority = world.hosts().size() / 2 + 1;
         while (!world.setup().changes()
-                && !world.replacesDisks()
-                && !world.damagesLogs()
-                && starting.stream().noneMatch(this::mayLackState)
+                && !world.needsAllHosts()
                 && starting.size() > majority
                 && choice.happens(0.5)) {
             starting.remove(choice.below(starting.size()));
         }
         return starting;
-    }
-
-    /**
-     * A member that has lost its machine's state may not vote, so it needs a majority of others.
-     */
-    private boolean mayLackState(SimHost<R> host) {
-        DurableHost<R> durable = world.durableHost(host);
-        return durable != null && (durable.check().isRebuilding() || durable.discardsOwnState());
     }
 
     /**

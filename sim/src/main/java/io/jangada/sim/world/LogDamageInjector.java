@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * Damages fsynced log records on every host, running or not, but never the last intact copy of a
  * committed entry. The hosts do not count as corrupted, so none may stop or refuse to start.
  */
-final class LogDamageInjector<R> {
+final class LogDamageInjector<R> implements Extension {
     static final String DAMAGED = "log records damaged";
     static final String REPAIRED = "entries repaired since the last start";
 
@@ -25,32 +25,40 @@ final class LogDamageInjector<R> {
 
     private final World<R> world;
     private final Choice choice;
-    private final VersionAdvertisements advertisements;
     private final ScrubPolicy scrubPolicy;
     private final long intervalMaxNanos;
 
     /** By host: the indexes that were ever damaged there, repaired or not. */
     private final List<TreeSet<Long>> damaged = new ArrayList<>();
 
-    LogDamageInjector(World<R> world, Choice choice, VersionAdvertisements advertisements) {
+    LogDamageInjector(World<R> world, Choice choice) {
         this.world = world;
         this.choice = choice;
-        this.advertisements = advertisements;
         this.scrubPolicy =
                 new ScrubPolicy(Duration.ofNanos(choice.between(SECOND, 5 * SECOND)), 64 << 20);
         this.intervalMaxNanos = choice.spread(SECOND, 8 * SECOND);
         world.hosts().forEach(host -> damaged.add(new TreeSet<>()));
     }
 
-    void begin() {
-        connect();
+    @Override
+    public void begin() {
+        if (world.find(BootHandshakes.class).isEmpty()) {
+            connect();
+        }
         // A change could remove the member that has the last intact copy.
         if (!world.setup().changes() && world.hosts().size() > 1) {
             scheduleDamage();
         }
     }
 
-    void onStart(Member<R> member) {
+    /** Any host may hold the only intact copy of an entry. */
+    @Override
+    public boolean needsAllHosts() {
+        return true;
+    }
+
+    @Override
+    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
         member.setScrubPolicy(scrubPolicy);
     }
 
@@ -59,7 +67,7 @@ final class LogDamageInjector<R> {
         for (SimHost<R> from : world.hosts()) {
             for (SimHost<R> to : world.hosts()) {
                 if (from.number != to.number && world.network().isOpen(from.number, to.number)) {
-                    advertisements.beforeFrame(from, to);
+                    world.onConnected(from, to);
                 }
             }
         }

@@ -3,12 +3,15 @@ package io.jangada.sim.world;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
 
-/** What a host runs during a {@link RollingUpgrade}. */
+/** What a host runs. */
 enum Release {
-    /** Supports only the initial cluster version, and stops at anything newer. */
+    /** Behaves as 0.4.0: supports only the initial cluster version, and stops at anything newer. */
     OLD(VersionSupport.UNADVERTISED),
     /** Supports the latest version, but holds the cluster at the initial one. */
     HELD(VersionSupport.of("new", ClusterVersion.INITIAL)),
+    /** The default of {@link Profile#LEGACY}, which never raises the cluster version. */
+    BARE(VersionSupport.DEFAULT),
+
     NEW(VersionSupport.of("new", ClusterVersion.LATEST));
 
     @SuppressWarnings("ImmutableEnumChecker") // A record of a string and numbers.

@@ -1,14 +1,18 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.VersionHandshake;
 import io.jangada.node.VersionSupport;
-import io.jangada.raft.ServerId;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
 import io.jangada.sim.chance.Choice;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -20,7 +24,7 @@ import java.util.List;
  * last host is upgraded, so that the leader has a stale advertisement. Finally one host is started
  * with the old release although the version has risen, and must stop.
  */
-final class RollingUpgrade {
+final class RollingUpgrade implements Extension {
     /** The share of the fault phase within which the operator's steps are spread. */
     private static final double UPGRADE_SHARE = 0.6;
 
@@ -32,29 +36,41 @@ final class RollingUpgrade {
     private final World<?> world;
     private final Choice choice;
     private final ClusterVersionCheck check;
-    private final Release[] installed;
+    private final boolean stalled;
     private final Release[] running;
 
     /** Whether the current process of one host has had its hello accepted by that of another. */
     private final boolean[][] connected;
 
-    RollingUpgrade(World<?> world, Choice choice, ClusterVersionCheck check) {
+    private RollingUpgrade(World<?> world, boolean stalled) {
         this.world = world;
-        this.choice = choice;
-        this.check = check;
+        this.stalled = stalled;
+        this.choice = world.choice("upgrade");
+        this.check = new ClusterVersionCheck(world, world.founders());
         int hosts = world.hosts().size();
-        this.installed = new Release[hosts];
-        Arrays.fill(installed, Release.OLD);
-        this.running = installed.clone();
+        world.hosts().forEach(host -> host.release = stalled ? Release.NEW : Release.OLD);
+        if (stalled) {
+            world.hosts().get(choice.below(world.setup().voters())).release = Release.OLD;
+        }
+        this.running = world.hosts().stream().map(host -> host.release).toArray(Release[]::new);
         this.connected = new boolean[hosts][hosts];
     }
 
-    ClusterVersionCheck check() {
-        return check;
+    static RollingUpgrade complete(World<?> world) {
+        return new RollingUpgrade(world, false);
+    }
+
+    /** An upgrade that has reached all hosts but one, and goes no further. */
+    static RollingUpgrade stalled(World<?> world) {
+        return new RollingUpgrade(world, true);
     }
 
     /** Schedules the operator's steps. */
-    void begin() {
+    @Override
+    public void begin() {
+        if (stalled) {
+            return;
+        }
         List<Step> steps = plan();
         long length = world.setup().troubled();
         long interval = (long) (UPGRADE_SHARE * length) / (steps.size() + 1);
@@ -63,7 +79,7 @@ final class RollingUpgrade {
             world.eventQueue().at(at, () -> execute(step));
             at += step.overlapsNext() ? choice.between(1, 6 * electionTimeout()) : interval;
         }
-        SimHost<?> late = world.hosts().get(choice.below(installed.length));
+        SimHost<?> late = world.hosts().get(choice.below(running.length));
         world.eventQueue().at((long) (TOO_LATE_SHARE * length), () -> goBackTooLate(late));
     }
 
@@ -118,41 +134,67 @@ final class RollingUpgrade {
 
     private void install(Step step) {
         world.trace("!", step.host().id, "gets release", step.release());
-        installed[step.host().number] = step.release();
+        step.host().release = step.release();
         step.host().crash();
         world.eventQueue().after(step.downNanos(), step.host()::start);
     }
 
-    /** Returns the versions of a host's new process. */
-    VersionSupport onStart(SimHost<?> host) {
-        running[host.number] = installed[host.number];
+    @Override
+    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+        running[host.number] = host.release;
         for (int other = 0; other < connected.length; other++) {
             connected[host.number][other] = false;
             connected[other][host.number] = false;
         }
         check.onStart(host, running[host.number]);
-        return running[host.number].support();
+    }
+
+    @Override
+    public void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        check.onStep(host, raft, input, payloads, outputs);
+    }
+
+    @Override
+    public void onAgentRun(SimHost<?> host) {
+        check.onAgentRun(host);
+    }
+
+    @Override
+    public void onCrash(SimHost<?> host) {
+        check.onCrash(host);
+    }
+
+    @Override
+    public void onConnected(SimHost<?> from, SimHost<?> to) {
+        connect(from, to);
+    }
+
+    @Override
+    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+        check.onSend(from, to.id, frame);
+        return connect(from, to);
     }
 
     /**
      * Returns whether a member had the right to stop itself for this reason: it is too old for a
      * version that a leader has proposed. The operator then gives it the new release.
      */
-    boolean acceptStop(SimHost<?> host, String reason) {
+    @Override
+    public boolean acceptStop(SimHost<?> host, String reason) {
         boolean tooOld =
                 running[host.number] == Release.OLD
                         && check.isRaiseProposed()
                         && reason.contains("too old");
         if (tooOld) {
             world.coverage().count("old release stopped at the raised version");
-            installed[host.number] = Release.NEW;
+            host.release = Release.NEW;
         }
         return tooOld;
     }
 
     /** Sends the hello of {@code from} if that is due, and returns whether a frame may follow. */
-    boolean connect(SimHost<?> from, ServerId to) {
-        SimHost<?> host = world.hosts().get((int) to.value() - 1);
+    private boolean connect(SimHost<?> from, SimHost<?> host) {
         Member<?> caller = from.member();
         Member<?> callee = host.member();
         if (connected[from.number][host.number]) {
@@ -163,7 +205,7 @@ final class RollingUpgrade {
         }
         VersionSupport support = caller.receiver().versionSupport();
         int applied = caller.clusterVersion();
-        if (VersionHandshake.check(to, callee.receiver(), from.id, support, applied) != null) {
+        if (VersionHandshake.check(host.id, callee.receiver(), from.id, support, applied) != null) {
             world.coverage().count("hello refused for its version");
             return false;
         }

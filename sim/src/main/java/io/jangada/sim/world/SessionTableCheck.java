@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * Checks the members' side of I15: a request is executed at one index, and members at the same
  * index have the same session table. It passes the newest table to {@link SessionLifetimeCheck}.
  */
-final class SessionTableCheck {
+final class SessionTableCheck implements Extension {
     /** A larger table is read only for snapshots, and once in {@link #LARGE_TABLE_STRIDE}. */
     private static final int SMALL_TABLE_BYTES = 256 << 10;
 
@@ -46,7 +46,8 @@ final class SessionTableCheck {
         return lifetimes;
     }
 
-    void onStart(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    @Override
+    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
         downloaded[host.number] = false;
         member.observeSessions((index, request) -> onExecuted(host, index, request));
         machine.listen(
@@ -72,8 +73,8 @@ final class SessionTableCheck {
                 });
     }
 
-    /** Called after each step of a member's core. */
-    void onStep(
+    @Override
+    public void onStep(
             SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
         downloaded[host.number] |= outputs.stream().anyMatch(Output.Restore.class::isInstance);
         lifetimes.onStep(host, raft, input, payloads, outputs);

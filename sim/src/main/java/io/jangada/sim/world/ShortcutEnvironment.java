@@ -7,7 +7,7 @@ import io.jangada.sim.chance.Choice;
  * What a run adds when its members take the protocol's shortcuts: connections that close, members
  * without shortcuts, and different uses of lease reads.
  */
-final class ShortcutEnvironment<R> {
+final class ShortcutEnvironment implements Extension {
     /** When clients ask for lease reads. The first such read ends a member's lease waiver. */
     private enum LeaseUse {
         NEVER,
@@ -16,31 +16,26 @@ final class ShortcutEnvironment<R> {
         AFTER_CUT
     }
 
-    private final World<R> world;
+    private final World<?> world;
     private final Choice choice;
     private final LeaseUse leaseUse;
 
-    /** The number of the host that takes no shortcuts, like an older release, or -1. */
-    private final int withoutShortcuts;
-
-    ShortcutEnvironment(World<R> world, Choice choice) {
+    /**
+     * @param mixed whether one host takes no shortcuts in one run of five
+     */
+    ShortcutEnvironment(World<?> world, boolean mixed) {
         this.world = world;
-        this.choice = choice;
+        this.choice = world.choice("shortcuts");
         this.leaseUse = LeaseUse.values()[choice.below(LeaseUse.values().length)];
-        this.withoutShortcuts = choice.happens(0.2) ? choice.below(world.setup().members()) : -1;
-    }
-
-    boolean takesShortcuts(SimHost<R> host) {
-        return host.number != withoutShortcuts;
-    }
-
-    boolean clientsUseLeases() {
-        return leaseUse == LeaseUse.ALWAYS;
+        int without = mixed && choice.happens(0.2) ? choice.below(world.setup().members()) : -1;
+        world.hosts().forEach(host -> host.takesShortcuts = host.number != without);
+        world.setClientsUseLeases(leaseUse == LeaseUse.ALWAYS);
     }
 
     /** The peers of a crashed process see its connections close. */
-    void onCrash(SimHost<R> crashed) {
-        for (SimHost<R> peer : world.hosts()) {
+    @Override
+    public void onCrash(SimHost<?> crashed) {
+        for (SimHost<?> peer : world.hosts()) {
             if (peer.number != crashed.number) {
                 close(peer, crashed);
             }
@@ -48,17 +43,18 @@ final class ShortcutEnvironment<R> {
     }
 
     /** Most cuts close the link's connections, although both of its members keep running. */
-    void onCut(SimHost<R> from, SimHost<R> to, boolean leaseReadsSafe) {
+    @Override
+    public void onCut(SimHost<?> from, SimHost<?> to) {
         if (choice.happens(0.9)) {
             close(to, from);
         }
-        if (leaseReadsSafe && leaseUse != LeaseUse.NEVER && from.isLeader()) {
+        if (world.areLeaseReadsSafe() && leaseUse != LeaseUse.NEVER && from.isLeader()) {
             long timeout = world.setup().core().electionTimeoutMin();
             world.eventQueue().after(choice.between(timeout / 2, timeout), () -> leaseRead(from));
         }
     }
 
-    private void close(SimHost<R> observer, SimHost<R> peer) {
+    private void close(SimHost<?> observer, SimHost<?> peer) {
         Setup.Pace pace = world.setup().pace();
         world.eventQueue()
                 .after(
@@ -66,7 +62,7 @@ final class ShortcutEnvironment<R> {
                         () -> observer.connectionLost(peer.id));
     }
 
-    private void leaseRead(SimHost<R> host) {
+    private void leaseRead(SimHost<?> host) {
         var member = host.member();
         if (member != null) {
             var unused = member.read(ReadMode.LEASE);

@@ -1,6 +1,7 @@
 package io.jangada.sim.world;
 
 import io.jangada.node.Chance;
+import io.jangada.node.Clock;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
@@ -60,7 +61,6 @@ final class SimHost<R> {
     private @Nullable Member<R> member;
     private @Nullable MonitoredStateMachine<R> machine;
     private @Nullable QueueLimitCheck queueLimits;
-    private @Nullable BootGuard bootGuard;
     private final List<Part> agents = new ArrayList<>();
     private final boolean[] woken = new boolean[AGENT_COUNT];
 
@@ -75,6 +75,18 @@ final class SimHost<R> {
 
     private long pausedUntil;
     private @Nullable String fatalReason;
+
+    /** The release of the next process. */
+    Release release = Release.BARE;
+
+    /** Whether its members take the protocol's shortcuts, if their release has them. */
+    boolean takesShortcuts;
+
+    /** The guard of the latest process, if that has one. */
+    @Nullable BootGuard bootGuard;
+
+    /** What the state machine keeps on disk, or null if it is not durable. */
+    @Nullable DurableHost<R> durable;
 
     /** The reason why the host no longer starts, or null while it can. */
     @Nullable String startRefusal;
@@ -181,7 +193,7 @@ final class SimHost<R> {
     private Opening recordBoot(Opening opening) {
         try {
             if (opening instanceof Opening.Recovered recovered) {
-                bootGuard = world.boot(this, recovered.identity());
+                world.boot(this, recovered.identity());
             }
             return opening;
         } catch (IOException failure) {
@@ -212,7 +224,6 @@ final class SimHost<R> {
     }
 
     private Opening openOwnDisk() {
-        DurableHost<R> durable = world.durableHost(this);
         return open(disk, durable == null ? null : durable::openMachine);
     }
 
@@ -221,7 +232,6 @@ final class SimHost<R> {
      * counts as having only what it has reported as durable.
      */
     Opening open(Disk copy) {
-        DurableHost<R> durable = world.durableHost(this);
         return open(copy, durable == null ? null : durable.check()::durablePosition);
     }
 
@@ -234,7 +244,6 @@ final class SimHost<R> {
     }
 
     private void crashMachineStorage(boolean powerCut) {
-        DurableHost<R> durable = world.durableHost(this);
         if (durable != null) {
             durable.crash(powerCut);
         }
@@ -247,34 +256,18 @@ final class SimHost<R> {
                 .forEach(warning -> RecoveryProbes.countWarning(warning, world.coverage()));
         MonitoredStateMachine<R> watched = world.machine(this);
         machine = watched;
-        Member.Wakes wakes =
-                new Member.Wakes(
-                        () -> wake(DRIVER),
-                        () -> wake(APPLIER),
-                        () -> wake(SNAPSHOT),
-                        lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
         Config config = world.config(id);
         queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
-        if (world.canRaiseClusterVersion()) {
+        if (world.features().canRaiseClusterVersion()) {
             queueLimits = queueLimits.withReadsReserve();
         }
         agents.clear();
-        Member<R> started =
-                new Member<>(
-                        config,
-                        recovered,
-                        watched,
-                        new SimTransport(
-                                world.handshakes().start(id, recovered.identity().incarnation())),
-                        () -> clock.read(world.eventQueue().now()),
-                        memberRandom,
-                        new StopHandler(),
-                        wakes,
-                        WitnessObserver.instruments(world, this),
-                        world.versionsAtStart(this),
-                        world.takesShortcuts(this));
+        Member<R> started = assemble(config, recovered, watched);
         member = started;
         world.started(this, started, watched);
+        if (durable != null) {
+            durable.onStarted(started);
+        }
         agents.add(started.driver());
         agents.add(started.applier());
         agents.add(started.snapshotWorker());
@@ -287,6 +280,45 @@ final class SimHost<R> {
             idleNanos[agent] = idleNanos(agent, config);
             schedulePoll(agent);
         }
+    }
+
+    private Member<R> assemble(Config config, Opening.Recovered storage, StateMachine<R> watched) {
+        Transport transport =
+                new SimTransport(world.handshakes().start(id, storage.identity().incarnation()));
+        Clock time = () -> clock.read(world.eventQueue().now());
+        Stop stop = new StopHandler();
+        Member.Wakes wakes =
+                new Member.Wakes(
+                        () -> wake(DRIVER),
+                        () -> wake(APPLIER),
+                        () -> wake(SNAPSHOT),
+                        lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
+        Member.Instruments instruments = WitnessObserver.instruments(world, this);
+        boolean shortcuts = takesShortcuts && release != Release.OLD;
+        return shortcuts && world.features().isShipped()
+                ? Member.assemble(
+                        config,
+                        storage,
+                        watched,
+                        transport,
+                        time,
+                        memberRandom,
+                        stop,
+                        wakes,
+                        instruments,
+                        release.support())
+                : new Member<>(
+                        config,
+                        storage,
+                        watched,
+                        transport,
+                        time,
+                        memberRandom,
+                        stop,
+                        wakes,
+                        instruments,
+                        release.support(),
+                        shortcuts);
     }
 
     private static long idleNanos(int agent, Config config) {

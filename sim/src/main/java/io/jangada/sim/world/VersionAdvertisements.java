@@ -1,5 +1,6 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.Frame;
 import io.jangada.node.Member;
 
 import java.util.Arrays;
@@ -8,7 +9,7 @@ import java.util.Arrays;
  * Passes each process's supported versions to a peer before its first frame, as a transport does,
  * so that the cluster version rises when all hosts run the same release.
  */
-final class VersionAdvertisements {
+final class VersionAdvertisements implements Extension {
     /** Whether the current process of one host has advertised to that of another. */
     private final boolean[][] advertised;
 
@@ -16,14 +17,22 @@ final class VersionAdvertisements {
         this.advertised = new boolean[hosts][hosts];
     }
 
-    void onCrash(SimHost<?> host) {
+    @Override
+    public void onCrash(SimHost<?> host) {
         Arrays.fill(advertised[host.number], false);
         for (boolean[] row : advertised) {
             row[host.number] = false;
         }
     }
 
-    void beforeFrame(SimHost<?> from, SimHost<?> to) {
+    @Override
+    public boolean onArrival(SimHost<?> from, SimHost<?> to, Frame frame) {
+        onConnected(from, to);
+        return true;
+    }
+
+    @Override
+    public void onConnected(SimHost<?> from, SimHost<?> to) {
         Member<?> sender = from.member();
         Member<?> receiver = to.member();
         if (sender != null && receiver != null && !advertised[from.number][to.number]) {

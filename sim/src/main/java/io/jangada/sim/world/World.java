@@ -9,7 +9,6 @@ import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
@@ -32,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,6 +39,9 @@ import java.util.function.Function;
 /**
  * One deterministic simulation of a cluster: a phase with faults, then a phase without, in which
  * the cluster must heal. Not thread-safe; one object serves one run.
+ *
+ * <p>Its members are those of {@link Member#assemble}. They have a {@link BootGuard}, and allow
+ * {@link io.jangada.node.ClusterVersion#LATEST}.
  *
  * @param <R> the result type of the state machine
  */
@@ -109,13 +112,9 @@ public final class World<R> {
 
     private @Nullable Consumer<String> traceSink;
     private Witness witness = Witness.NONE;
-    private @Nullable RollingUpgrade upgrade;
-    private @Nullable VersionAdvertisements advertisements;
-    private @Nullable DiskRollbacks rollbacks;
-    private @Nullable ShortcutEnvironment<R> shortcuts;
-    private @Nullable LogDamageInjector<R> logDamage;
-    private @Nullable SessionTableCheck sessions;
-    private @Nullable DurableMachines<R> durableMachines;
+    private final Features<R> features = new Features<>(this);
+    private final List<Extension> extensions = new ArrayList<>();
+    private boolean clientsUseLeases = true;
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
     private int commandBytesMax;
@@ -198,24 +197,23 @@ public final class World<R> {
      * Some go back to the old release meanwhile. Returns this object.
      */
     public World<R> withRollingUpgrade() {
-        Choice choice = KeyedRandom.of(seed, "upgrade", 0);
-        upgrade = new RollingUpgrade(this, choice, new ClusterVersionCheck(this, members));
+        features.variants.add(Variant.ROLLING_UPGRADE);
         return this;
     }
 
     /**
      * Lets every member allow {@link io.jangada.node.ClusterVersion#LATEST} from its start, so that
-     * the version rises soon after the first election. Do not combine it with {@link
-     * #withRollingUpgrade}. Returns this object.
+     * the version rises soon after the first election. That is the default, and {@link
+     * #withRollingUpgrade} overrides it. Returns this object.
      */
     public World<R> withLatestClusterVersion() {
-        advertisements = new VersionAdvertisements(hosts.size());
+        features.latestVersion = true;
         return this;
     }
 
     /**
-     * Lets members propose commands of up to {@code bytes}. One that exceeds a log entry needs
-     * {@link #withRollingUpgrade}; see {@link Config#withCommandBytesMax}. Returns this object.
+     * Lets members propose commands of up to {@code bytes}. See {@link Config#withCommandBytesMax}.
+     * Returns this object.
      */
     public World<R> withCommandBytesMax(int bytes) {
         commandBytesMax = bytes;
@@ -223,35 +221,31 @@ public final class World<R> {
     }
 
     /**
-     * Gives each member a {@link BootGuard}. If the cluster has at least three voters, no
-     * membership changes and no corruption, an operator also wipes, rolls back, clones and mixes up
-     * disks, and re-admits their members. Returns this object.
+     * If the cluster has at least three voters, no membership changes and no corruption, an
+     * operator wipes, rolls back, clones and mixes up disks, and re-admits their members. Returns
+     * this object.
      */
     public World<R> withDiskRollbacks() {
-        rollbacks = new DiskRollbacks(this, KeyedRandom.of(seed, "rollbacks", 0));
+        features.variants.add(Variant.DISK_ROLLBACK);
         return this;
     }
 
     /**
-     * Lets the members take the protocol's shortcuts, as those of a {@link io.jangada.node.Node}
-     * do, and makes crashes and most partitions close connections. In one run of five, one member
-     * takes no shortcuts. Call it before {@link #run}.
+     * Lets one member do without fast failover and the protocol's shortcuts in one run of five. The
+     * others have both, as they do by default. Call it before {@link #run}.
      */
     public World<R> withShortcuts() {
-        shortcuts = new ShortcutEnvironment<>(this, KeyedRandom.of(seed, "shortcuts", 0));
+        features.mixedShortcuts = true;
         return this;
     }
 
     /**
-     * Lets the members allow the latest cluster version and scrub their logs. Unless the membership
-     * changes, log blocks of all members are also damaged, while each committed entry keeps an
-     * intact copy. Do not combine it with {@link #withRollingUpgrade}. Returns this object.
+     * Lets the members scrub their logs every few seconds. Unless the membership changes, log
+     * blocks of all members are also damaged, while each committed entry keeps an intact copy. Do
+     * not combine it with {@link #withRollingUpgrade}. Returns this object.
      */
     public World<R> withLogDamage() {
-        advertisements = new VersionAdvertisements(hosts.size());
-        logDamage =
-                new LogDamageInjector<>(
-                        this, KeyedRandom.of(seed, "log damage", 0), advertisements);
+        features.variants.add(Variant.LOG_DAMAGE);
         return this;
     }
 
@@ -260,8 +254,10 @@ public final class World<R> {
      * Internal to Jangada: not part of the simulator's API for embedders.
      */
     public SessionLifetimeCheck checkSessions() {
-        sessions = new SessionTableCheck(this);
-        return sessions.lifetimes();
+        if (find(SessionTableCheck.class).isEmpty()) {
+            add(new SessionTableCheck(this));
+        }
+        return find(SessionTableCheck.class).orElseThrow().lifetimes();
     }
 
     /**
@@ -269,7 +265,8 @@ public final class World<R> {
      * returns this object. Internal to Jangada: not part of the simulator's API for embedders.
      */
     public World<R> withDurableMachines(Function<MachineStorage.Host, MachineStorage<R>> storage) {
-        durableMachines = new DurableMachines<>(this, seed, storage);
+        features.storage = storage;
+        features.variants.add(Variant.LOST_STORE);
         return this;
     }
 
@@ -278,7 +275,7 @@ public final class World<R> {
      * Jangada: not part of the simulator's API for embedders.
      */
     public World<R> withHealingGoal(HealingGoal goal) {
-        healing.setGoal(goal);
+        healing.addGoal(goal);
         return this;
     }
 
@@ -287,21 +284,9 @@ public final class World<R> {
      * once.
      */
     public Run run() {
+        features.install();
         hosts.forEach(SimHost::start);
-        if (durableMachines != null) {
-            durableMachines.begin();
-        }
-        if (logDamage != null) {
-            logDamage.begin();
-        }
-        if (rollbacks == null) {
-            handshakes.round();
-        } else {
-            rollbacks.begin(faults);
-        }
-        if (upgrade != null) {
-            upgrade.begin();
-        }
+        extensions.forEach(Extension::begin);
         eventQueue.after(setup.core().electionTimeoutMin(), () -> workload.start(new ClientView()));
         for (Trouble fault : faults) {
             eventQueue.at(fault.at(), () -> faultInjector.inject(fault));
@@ -338,6 +323,45 @@ public final class World<R> {
             }
         }
         return false;
+    }
+
+    Features<R> features() {
+        return features;
+    }
+
+    void add(Extension extension) {
+        extensions.add(extension);
+    }
+
+    /** Returns the run's extension of this class, if it has one. */
+    <E extends Extension> Optional<E> find(Class<E> type) {
+        return extensions.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
+
+    /** Returns the seed's random stream of this name, from its start. */
+    Choice choice(String stream) {
+        return choice(stream, 0);
+    }
+
+    Choice choice(String stream, long number) {
+        return KeyedRandom.of(seed, stream, number);
+    }
+
+    List<Trouble> faults() {
+        return faults;
+    }
+
+    /** The configuration that the cluster begins with. */
+    Members founders() {
+        return members;
+    }
+
+    boolean areLeaseReadsSafe() {
+        return leaseReadsSafe;
+    }
+
+    void setClientsUseLeases(boolean use) {
+        clientsUseLeases = use;
     }
 
     EventQueue eventQueue() {
@@ -382,12 +406,11 @@ public final class World<R> {
 
     /** Returns false if the cluster could elect no leader after a change to {@code next}. */
     boolean admitChange(Members next) {
-        return durableMachines == null || durableMachines.admitChange(next);
+        return extensions.stream().allMatch(each -> each.admitChange(next));
     }
 
-    /** Returns what the host's state machine keeps on disk, or null if it is not durable. */
-    @Nullable DurableHost<R> durableHost(SimHost<R> host) {
-        return durableMachines == null ? null : durableMachines.of(host);
+    boolean needsAllHosts() {
+        return extensions.stream().anyMatch(Extension::needsAllHosts);
     }
 
     long leaders() {
@@ -438,26 +461,10 @@ public final class World<R> {
                 of -> setup.changes() ? (int) (of.value() % 4) : 0);
     }
 
-    boolean canRaiseClusterVersion() {
-        return upgrade != null || advertisements != null;
-    }
-
-    /** Returns the versions of the process that {@code host} is starting. */
-    VersionSupport versionsAtStart(SimHost<R> host) {
-        if (upgrade != null) {
-            return upgrade.onStart(host);
+    void boot(SimHost<R> host, Identity identity) throws IOException {
+        for (Extension each : extensions) {
+            each.onBoot(host, identity);
         }
-        return advertisements == null ? VersionSupport.DEFAULT : Release.NEW.support();
-    }
-
-    /** Records the boot of the process that {@code host} is starting, if members have guards. */
-    @Nullable BootGuard boot(SimHost<R> host, Identity identity) throws IOException {
-        return rollbacks == null ? null : rollbacks.handshakes().boot(host, identity);
-    }
-
-    /** Whether a re-admission may be pending, which needs a majority without its member. */
-    boolean replacesDisks() {
-        return rollbacks != null;
     }
 
     /** Whether the scene cuts the power of {@code member} within five election timeouts. */
@@ -474,24 +481,13 @@ public final class World<R> {
                                 && cut.at() <= to);
     }
 
-    /** Whether any host may hold the only intact copy of an entry. */
-    boolean damagesLogs() {
-        return logDamage != null;
-    }
-
     Member.Instruments instruments(SimHost<R> host) {
         return new Member.Instruments(
                 probe -> coverage.count("probe " + probe),
                 (raft, input, payloads, outputs) -> {
                     oracle.stepped(host.id, raft, input, payloads, outputs);
-                    if (upgrade != null) {
-                        upgrade.check().onStep(host, raft, input, payloads, outputs);
-                    }
-                    if (sessions != null) {
-                        sessions.onStep(host, raft, input, payloads, outputs);
-                    }
-                    if (durableMachines != null) {
-                        durableMachines.of(host).check().onStep(raft, input, outputs);
+                    for (Extension each : extensions) {
+                        each.onStep(host, raft, input, payloads, outputs);
                     }
                     stateCoverage.stepped(host.number, input, raft.status());
                     recoveryCheck.checkWorstPowerCut(host, outputs);
@@ -550,57 +546,34 @@ public final class World<R> {
 
     void crashed(SimHost<R> host) {
         oracle.crashed(host.id);
-        if (rollbacks != null) {
-            rollbacks.handshakes().onCrash(host);
-        }
-        if (upgrade != null) {
-            upgrade.check().onCrash(host);
-        }
-        if (advertisements != null) {
-            advertisements.onCrash(host);
-        }
-        if (shortcuts != null) {
-            shortcuts.onCrash(host);
-        }
+        extensions.forEach(each -> each.onCrash(host));
         stateCoverage.crashed(host.number);
     }
 
     void onCut(SimHost<R> from, SimHost<R> to) {
-        if (shortcuts != null) {
-            shortcuts.onCut(from, to, leaseReadsSafe);
-        }
+        extensions.forEach(each -> each.onCut(from, to));
     }
 
-    boolean takesShortcuts(SimHost<R> host) {
-        return shortcuts != null && shortcuts.takesShortcuts(host);
+    void onConnected(SimHost<?> from, SimHost<?> to) {
+        extensions.forEach(each -> each.onConnected(from, to));
     }
 
     MonitoredStateMachine<R> machine(SimHost<R> host) {
         MonitoredStateMachine<R> machine =
-                durableMachines == null
+                host.durable == null
                         ? new MonitoredStateMachine<>(workload, oracle, host.id)
-                        : durableMachines.of(host).machine();
+                        : host.durable.machine();
         startups.started(host, machine);
         return machine;
     }
 
     void started(SimHost<R> host, Member<R> member, MonitoredStateMachine<R> machine) {
-        if (logDamage != null) {
-            logDamage.onStart(member);
-        }
-        if (sessions != null) {
-            sessions.onStart(host, member, machine);
-        }
-        if (durableMachines != null) {
-            durableMachines.of(host).onStarted(member);
-        }
+        extensions.forEach(each -> each.onStarted(host, member, machine));
     }
 
     void recovered(SimHost<R> host, Opening.Recovered recovered) {
         trace(host.id, "starts", recovered.hardState(), "log to", recovered.log().last());
-        if (durableMachines != null) {
-            durableMachines.of(host).check().onRecovered(recovered);
-        }
+        extensions.forEach(each -> each.onRecovered(host, recovered));
         HardState hardState = recovered.hardState();
         witness.started(
                 host.id, eventQueue.now(), hardState, recovered.log(), recovered.suspectFrom());
@@ -611,8 +584,8 @@ public final class World<R> {
     void onAgentRun(SimHost<R> host, int part) {
         mixIntoTraceHash(host.number * 16L + part);
         startups.check(host);
-        if (upgrade != null) {
-            upgrade.check().onAgentRun(host);
+        for (Extension each : extensions) {
+            each.onAgentRun(host);
         }
     }
 
@@ -620,9 +593,7 @@ public final class World<R> {
     void onFatal(SimHost<R> host, String reason) {
         trace(host.id, "stops itself:", reason);
         coverage.count("member stopped itself");
-        boolean expected =
-                (upgrade != null && upgrade.acceptStop(host, reason))
-                        || (rollbacks != null && rollbacks.acceptStop(host, reason));
+        boolean expected = extensions.stream().anyMatch(each -> each.acceptStop(host, reason));
         if (!expected && !host.diskFaults.hasFaulted() && !host.corrupted) {
             oracle.report("I23", host.id + " stopped itself without a disk fault: " + reason);
         }
@@ -646,19 +617,13 @@ public final class World<R> {
     void send(SimHost<R> from, ServerId to, Frame frame) {
         oracle.sent(from.id, frame);
         from.crashPoints.onSend(to, frame);
-        if (upgrade != null) {
-            upgrade.check().onSend(from, to, frame);
-            if (!upgrade.connect(from, to)) {
+        SimHost<R> target = hosts.get((int) to.value() - 1);
+        for (Extension each : extensions) {
+            if (!each.onSend(from, target, frame)) {
                 return;
             }
         }
-        if (rollbacks != null) {
-            if (!rollbacks.handshakes().isOpen(from, hosts.get((int) to.value() - 1))) {
-                return;
-            }
-            rollbacks.onSend(from, frame);
-        }
-        network.send(from.number, (int) to.value() - 1, codec.transmit(frame));
+        network.send(from.number, target.number, codec.transmit(frame));
     }
 
     private void onArrival(int from, int to, Frame frame) {
@@ -667,14 +632,10 @@ public final class World<R> {
             trace(hosts.get(from).id, "->", hosts.get(to).id, frame.message());
         }
         SimHost<R> host = hosts.get(to);
-        if (rollbacks != null && !rollbacks.handshakes().delivers(hosts.get(from), host)) {
-            return;
-        }
-        if (advertisements != null) {
-            advertisements.beforeFrame(hosts.get(from), host);
-        }
-        if (durableMachines != null) {
-            durableMachines.of(host).check().onReceive(frame);
+        for (Extension each : extensions) {
+            if (!each.onArrival(hosts.get(from), host, frame)) {
+                return;
+            }
         }
         host.receive(hosts.get(from).id, host.crashPoints.onReceive(frame));
     }
@@ -775,7 +736,7 @@ public final class World<R> {
 
         private ReadMode mode() {
             reads++;
-            boolean leases = leaseReadsSafe && (shortcuts == null || shortcuts.clientsUseLeases());
+            boolean leases = leaseReadsSafe && clientsUseLeases;
             return leases && reads % 2 == 0 ? ReadMode.LEASE : ReadMode.READ_INDEX;
         }
 

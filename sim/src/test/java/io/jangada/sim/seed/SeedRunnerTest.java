@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.World;
 
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ final class SeedRunnerTest {
     private static final long SHORT = 20_000_000_000L;
 
     private static World.Run run(Family family, long seed) {
-        return Draw.scene(family, seed, SHORT).world().run();
+        RunPlan plan = SeedSelection.of(family).plans(seed).getFirst();
+        return plan.world(Draw.scene(family, seed, SHORT)).run();
     }
 
     @Test
@@ -73,8 +75,9 @@ final class SeedRunnerTest {
         int tried = 0;
         try (InputStream file = SeedRunnerTest.class.getResourceAsStream("/seeds.txt")) {
             String text = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8);
-            for (SavedSeed next : SavedSeed.parse(text.lines().toList())) {
-                assertThat(SeedRunner.run(next.family().word(), next.seed(), 1)).isNull();
+            for (SavedSeed next : SavedSeed.parse(text.lines().toList(), Profile.SHIPPED)) {
+                String selection = next.family().word() + " profile=" + next.profile().word();
+                assertThat(SeedRunner.run(selection, next.seed(), 1)).isNull();
                 tried++;
             }
         }

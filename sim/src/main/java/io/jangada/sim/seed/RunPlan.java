@@ -1,0 +1,52 @@
+package io.jangada.sim.seed;
+
+import io.jangada.kv.Result;
+import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.world.Features;
+import io.jangada.sim.world.Profile;
+import io.jangada.sim.world.Variant;
+import io.jangada.sim.world.World;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the scene of one seed is run.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ *
+ * @param variant null if the run has only what its workload asks for
+ */
+public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant variant) {
+    /** Returns a run of {@code scene}, not yet started. */
+    public World<Result> world(Scene scene) {
+        return configure(workload.world(adapt(scene)));
+    }
+
+    /** Like {@link #world(Scene)}, with key-value clients that the caller can inspect. */
+    public World<Result> world(Scene scene, KeyValueLoad clients) {
+        return configure(adapt(scene).world(clients));
+    }
+
+    private Scene adapt(Scene scene) {
+        return profile == Profile.LEGACY
+                ? scene
+                : new Scene(
+                        scene.seed(), DurableWorlds.setup(scene), scene.load(), scene.troubles());
+    }
+
+    private World<Result> configure(World<Result> world) {
+        Features.of(world).setProfile(profile);
+        if (variant != null) {
+            Features.of(world).vary(variant);
+        }
+        return world;
+    }
+
+    /** The options of {@code jangada sim} that select this plan. */
+    public String options() {
+        return "--workload "
+                + workload.word()
+                + (profile == Profile.SHIPPED ? "" : " --profile " + profile.word())
+                + (variant == null ? "" : " --variant " + variant.word());
+    }
+}

@@ -1,0 +1,96 @@
+package io.jangada.sim.seed;
+
+import io.jangada.sim.world.Profile;
+import io.jangada.sim.world.Variant;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a command line or a mutant asks each seed to run.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ *
+ * @param workload null for the family's default workloads
+ * @param variant null to let each seed draw one
+ */
+public record SeedSelection(
+        Family family,
+        @Nullable WorkloadKind workload,
+        Profile profile,
+        @Nullable Variant variant) {
+    /**
+     * @throws IllegalArgumentException if the variant does not go with the rest
+     */
+    public SeedSelection {
+        if (variant != null && !hasVariants(workload, profile)) {
+            throw new IllegalArgumentException(
+                    "--variant requires the profile shipped, and the workload key-value or"
+                            + " database");
+        }
+    }
+
+    /** The other workloads bring their own accidents. */
+    private static boolean hasVariants(@Nullable WorkloadKind workload, Profile profile) {
+        return profile == Profile.SHIPPED
+                && (workload == null || WorkloadKind.defaults(Family.MIX).contains(workload));
+    }
+
+    /** The default selection of a family. */
+    public static SeedSelection of(Family family) {
+        return new SeedSelection(family, null, Profile.SHIPPED, null);
+    }
+
+    /** Parses {@code FAMILY [WORKLOAD] [profile=NAME] [variant=NAME]}. */
+    public static SeedSelection parse(String text) {
+        List<String> words = List.of(text.split(" ", -1));
+        WorkloadKind workload = null;
+        Profile profile = Profile.SHIPPED;
+        Variant variant = null;
+        for (String word : words.subList(1, words.size())) {
+            String value = word.substring(word.indexOf('=') + 1);
+            if (word.startsWith("profile=")) {
+                profile = Profile.of(value);
+            } else if (word.startsWith("variant=")) {
+                variant = Variant.of(value);
+            } else {
+                workload = WorkloadKind.of(word);
+            }
+        }
+        return new SeedSelection(Family.of(words.getFirst()), workload, profile, variant);
+    }
+
+    /** The arguments of {@code jangada sim} for this selection. */
+    public List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        arguments.add("--family=" + family.displayName());
+        arguments.add("--profile=" + profile.word());
+        if (workload != null) {
+            arguments.add("--workload=" + workload.word());
+        }
+        if (variant != null) {
+            arguments.add("--variant=" + variant.word());
+        }
+        return arguments;
+    }
+
+    public List<WorkloadKind> workloads() {
+        return workload == null ? WorkloadKind.defaults(family) : List.of(workload);
+    }
+
+    /** The runs of one seed, one for each workload. */
+    public List<RunPlan> plans(long seed) {
+        return workloads().stream()
+                .map(kind -> new RunPlan(kind, profile, variantOf(seed)))
+                .toList();
+    }
+
+    private @Nullable Variant variantOf(long seed) {
+        if (variant != null || !hasVariants(workload, profile)) {
+            return variant;
+        }
+        return family == Family.CALM ? Variant.NONE : Variant.draw(seed);
+    }
+}

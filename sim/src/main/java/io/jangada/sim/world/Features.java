@@ -1,0 +1,98 @@
+package io.jangada.sim.world;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * What a run was asked to have, and the {@link Extension}s that follow from it.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public final class Features<R> {
+    /** The share of runs on the heap, where {@link Variant#alsoRunsOnHeap}. */
+    private static final double ON_HEAP = 0.4;
+
+    private final World<R> world;
+    private Profile profile = Profile.SHIPPED;
+    private boolean onHeap;
+    final Set<Variant> variants = EnumSet.noneOf(Variant.class);
+    boolean latestVersion;
+    boolean mixedShortcuts;
+    @Nullable Function<MachineStorage.Host, MachineStorage<R>> storage;
+
+    Features(World<R> world) {
+        this.world = world;
+    }
+
+    /** Returns the features of a world that has not run yet. */
+    public static <R> Features<R> of(World<R> world) {
+        return world.features();
+    }
+
+    public void setProfile(Profile profile) {
+        this.profile = profile;
+    }
+
+    /** Adds a variant, and draws whether the store stays on the heap. */
+    public void vary(Variant variant) {
+        variants.add(variant);
+        onHeap = variant.alsoRunsOnHeap() && world.choice("heap").happens(ON_HEAP);
+    }
+
+    /** Runs {@link Workload#machine} also for a {@link StoreWorkload}. */
+    public void keepOnHeap() {
+        onHeap = true;
+    }
+
+    boolean isShipped() {
+        return profile == Profile.SHIPPED;
+    }
+
+    private boolean mixesReleases() {
+        return variants.contains(Variant.ROLLING_UPGRADE) || variants.contains(Variant.OLD_RELEASE);
+    }
+
+    boolean canRaiseClusterVersion() {
+        return isShipped()
+                || latestVersion
+                || mixesReleases()
+                || variants.contains(Variant.LOG_DAMAGE);
+    }
+
+    /** Adds the extensions to the world. A variant may look up those before it. */
+    void install() {
+        if (isShipped()) {
+            var unused = world.checkSessions();
+            if (world.workload() instanceof StoreWorkload<R> store) {
+                store.enableSessions();
+                if (storage == null && !onHeap) {
+                    storage = store::onEngine;
+                }
+            }
+        }
+        boolean replacesDisks = variants.contains(Variant.DISK_ROLLBACK);
+        if (isShipped() || replacesDisks) {
+            world.add(new BootHandshakes(world));
+        }
+        if (canRaiseClusterVersion() && !mixesReleases()) {
+            world.hosts().forEach(host -> host.release = Release.NEW);
+            world.add(new VersionAdvertisements(world.hosts().size()));
+        }
+        if (storage != null) {
+            world.add(new DurableMachines<>(world, storage));
+        }
+        if (!replacesDisks) { // Only a boot guard knows of re-admitted incarnations.
+            world.add(world.handshakes());
+        }
+        if (isShipped() || mixedShortcuts) {
+            world.add(new ShortcutEnvironment(world, mixedShortcuts));
+        }
+        for (Variant variant : variants) {
+            world.coverage().count(variant.label());
+            world.add(variant.extension(world));
+        }
+    }
+}

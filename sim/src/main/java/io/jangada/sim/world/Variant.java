@@ -1,0 +1,86 @@
+package io.jangada.sim.world;
+
+import io.jangada.sim.chance.KeyedRandom;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * An accident, or a mix of releases, that a run has besides its scene's faults. A seed draws only
+ * one, because each may use up the minority that the cluster can spare.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public enum Variant {
+    NONE,
+
+    /** One member behaves as release 0.4.0 throughout. */
+    OLD_RELEASE,
+
+    /** See {@link RollingUpgrade}. */
+    ROLLING_UPGRADE,
+
+    /** See {@link DiskRollbacks}. */
+    DISK_ROLLBACK,
+
+    /** See {@link LogDamageInjector}. */
+    LOG_DAMAGE,
+
+    /** See {@link StoreOperator}. */
+    LOST_STORE;
+
+    /** Creates the extension, before any host has started. */
+    <R> Extension extension(World<R> world) {
+        return switch (this) {
+            case NONE -> new Extension() {};
+            case OLD_RELEASE -> RollingUpgrade.stalled(world);
+            case ROLLING_UPGRADE -> RollingUpgrade.complete(world);
+            case DISK_ROLLBACK -> new DiskRollbacks(world);
+            case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
+            case LOST_STORE -> new StoreOperator<>(world);
+        };
+    }
+
+    /** Whether some seeds keep the store on the heap, as an application's state machine may. */
+    boolean alsoRunsOnHeap() {
+        return this == NONE || this == DISK_ROLLBACK || this == LOG_DAMAGE;
+    }
+
+    /** Draws by rendezvous hashing, so that a new variant changes only the seeds that it takes. */
+    public static Variant draw(long seed) {
+        return Stream.of(values())
+                .max(Comparator.comparingLong(each -> KeyedRandom.of(seed, each.label(), 0).bits()))
+                .orElseThrow();
+    }
+
+    /** The coverage counter of the runs with this variant. */
+    public String label() {
+        return "variant " + word();
+    }
+
+    /** The name on a command line. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The names of all variants. */
+    public static List<String> words() {
+        return Stream.of(values()).map(Variant::word).toList();
+    }
+
+    /**
+     * The variant with this name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public static Variant of(String word) {
+        int position = words().indexOf(word);
+        if (position < 0) {
+            throw new IllegalArgumentException(
+                    "no such variant: " + word + "; use one of " + String.join(", ", words()));
+        }
+        return values()[position];
+    }
+}
