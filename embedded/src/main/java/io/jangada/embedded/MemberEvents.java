@@ -113,7 +113,7 @@ final class MemberEvents implements NodeListener, Stop {
     }
 
     /** The node's advice is written for operators of the server. */
-    private static String withLibraryAdvice(String reason) {
+    static String withLibraryAdvice(String reason) {
         return reason.replaceAll(
                         "run \"jangada member readmit \\p{XDigit}+\" against the healthy members",
                         "call readmitMember on a healthy member")

@@ -1,6 +1,7 @@
 package io.jangada.embedded;
 
 import io.jangada.node.Node;
+import io.jangada.node.Readiness;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
@@ -15,16 +16,27 @@ import java.util.OptionalLong;
 public final class RaftStatus {
     private final Status core;
     private final int clusterVersion;
-    private final boolean caughtUp;
+    private final Readiness readiness;
     private final List<Long> refusedMembers;
     private final @Nullable String stopReason;
 
     RaftStatus(Node<?> node, BootGuard guard, @Nullable String stopReason) {
         this.core = node.status();
         this.clusterVersion = node.clusterVersion();
-        this.caughtUp = node.hasCaughtUp();
+        this.readiness = forLibrary(node.readiness(), stopReason);
         this.refusedMembers = guard.refusedPeers().stream().map(ServerId::value).toList();
         this.stopReason = stopReason;
+    }
+
+    private static Readiness forLibrary(Readiness state, @Nullable String stopReason) {
+        if (stopReason != null) {
+            boolean refused = state.cause() == Readiness.Cause.REFUSED;
+            return Readiness.notReady(
+                    refused ? state.cause() : Readiness.Cause.STOPPED, stopReason);
+        }
+        return state.isReady()
+                ? state
+                : Readiness.notReady(state.cause(), MemberEvents.withLibraryAdvice(state.reason()));
     }
 
     /** Returns this member's id. */
@@ -71,11 +83,16 @@ public final class RaftStatus {
     }
 
     /**
-     * Returns whether this member knows a leader, and a linearizable read or {@link
-     * RaftNode#awaitReady} has succeeded since its start. It suits a readiness probe.
+     * Returns whether this member has caught up since its start, knows a leader, and keeps up with
+     * it. It suits a readiness probe.
      */
     public boolean isReady() {
-        return caughtUp && leader().isPresent();
+        return readiness.isReady();
+    }
+
+    /** Returns {@link #isReady} with its cause and its reason. */
+    public Readiness readiness() {
+        return readiness;
     }
 
     /** Returns why requests fail with {@link FailureReason#STOPPED}, if they do. */
@@ -100,6 +117,6 @@ public final class RaftStatus {
                         term(),
                         commitIndex(),
                         appliedIndex(),
-                        stopReason == null ? "" : ", " + stopReason);
+                        isReady() ? "" : ", " + readiness.reason());
     }
 }

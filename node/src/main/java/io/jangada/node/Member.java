@@ -8,10 +8,13 @@ import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotTrigger;
+import io.jangada.node.internal.driver.CatchUpWorker;
+import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.FollowerTracker;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.LogRebase;
+import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.SlowDiskDetector;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -109,6 +112,8 @@ public final class Member<R> {
     private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
     private final StartupGate startupGate;
+    private final ReadinessRules readiness;
+    private final CatchUpWorker catchUp;
     private final SessionProposer<R> sessions;
 
     /**
@@ -279,6 +284,14 @@ public final class Member<R> {
         this.driver = new Driver<>(parts);
         this.metrics = new NodeMetrics(driver, parts, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
+        this.readiness =
+                new ReadinessRules(driver, startupGate, transport.bootGuard(), this::stats);
+        this.catchUp =
+                new CatchUpWorker(
+                        driver,
+                        startupGate,
+                        new CommitHint(journal.disk(), storage.identity()),
+                        () -> read(ReadMode.READ_INDEX));
         this.sessions = new SessionProposer<>(this, applier.sessions().hasCodec());
     }
 
@@ -587,6 +600,20 @@ public final class Member<R> {
         return startupGate.isOpen() && !driver.isRefused();
     }
 
+    /** See {@link Node#readiness}. It relies on the part {@link #catchUpWorker}. */
+    public Readiness readiness() {
+        return readiness.current();
+    }
+
+    /** See {@link Node#loadLocalState}. It relies on the part {@link #catchUpWorker}. */
+    public Readiness loadLocalState() {
+        Readiness now = readiness();
+        if (now.cause() == Readiness.Cause.STOPPED || now.cause() == Readiness.Cause.REPAIRING) {
+            return now;
+        }
+        return startupGate.isOpen() ? Readiness.READY : driver.localState().load();
+    }
+
     /** See {@link Node#confirmLeadership}. */
     public CompletableFuture<Boolean> confirmLeadership() {
         Status before = status();
@@ -734,6 +761,16 @@ public final class Member<R> {
     @Deprecated
     public Part images() {
         return snapshotWorker();
+    }
+
+    /**
+     * Returns the part that makes the first read after a start, and then notes the commit index on
+     * disk. Run it when its {@link Part#patience} says so, and after the driver has called {@code
+     * wake}. A member works without it, but then catches up only with the application's first read.
+     */
+    public Part catchUpWorker(Runnable wake) {
+        catchUp.setWake(wake);
+        return catchUp;
     }
 
     /** Returns the part that writes the flight recorder's buffered records to its file. */
@@ -887,6 +924,7 @@ public final class Member<R> {
      * @throws UncheckedIOException if the write-ahead log cannot be closed
      */
     public void close() {
+        catchUp.writeHint();
         driver.stopAndFailRequests();
         snapshotWorker.close();
         flightRecorder.turn();

@@ -275,6 +275,8 @@ public final class Node<R> implements AutoCloseable {
             WakeSignal box = new WakeSignal();
             threads.start("box", member.pacedFlightRecorder(box), box, RECORDER_IDLE_NANOS);
         }
+        WakeSignal catchUp = new WakeSignal();
+        threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
         threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
         threads.start("apply", member.applier(), apply, IDLE_NANOS);
         threads.start("snapshot", member.snapshotWorker(), snapshot, IDLE_NANOS);
@@ -517,10 +519,28 @@ public final class Node<R> implements AutoCloseable {
      * Whether a {@link #read} has succeeded since this member started, so that its state machine
      * has everything that was acknowledged before the start. Until then the state machine may be
      * empty or arbitrarily old, and should not be shown even to a client that accepts stale reads.
-     * The member does not read by itself: call {@link #read} until it succeeds.
+     * The member makes that read by itself as soon as it knows a leader.
      */
     public boolean hasCaughtUp() {
         return member.hasCaughtUp();
+    }
+
+    /** Returns whether this member can serve requests now, and if not, why. It sends no message. */
+    public Readiness readiness() {
+        return member.readiness();
+    }
+
+    /**
+     * Prepares a {@link #snapshot} without a quorum, and returns how far that is. A member that has
+     * found no leader since its start applies the entries that it knew to be committed before it
+     * stopped.
+     *
+     * @return {@link Readiness#READY} if the state is complete, although it may be stale; the cause
+     *     {@link Readiness.Cause#CATCHING_UP} if the caller should ask again; any other cause if
+     *     the member has no such state
+     */
+    public Readiness loadLocalState() {
+        return member.loadLocalState();
     }
 
     /**

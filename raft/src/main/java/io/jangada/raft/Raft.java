@@ -101,6 +101,25 @@ public final class Raft {
         return state.finishStep();
     }
 
+    /**
+     * Like {@link #step}, for a commit index that the driver has kept across a restart. A leader
+     * ignores it, and so does a server that cannot rely on its log up to there.
+     *
+     * @param index an entry of this server's log that is known to be committed
+     */
+    public List<Output> restoreCommitIndex(long index) {
+        if (!(state.role instanceof Leader)
+                && !state.log.isPrefixLost()
+                && index > state.commitIndex
+                && index <= state.log.lastTrustedIndex()) {
+            state.commit(index);
+            if (state.role instanceof Candidate && !state.log.mayBeElected(state.self, index)) {
+                state.becomeFollower(null); // Its own removal is committed.
+            }
+        }
+        return state.finishStep();
+    }
+
     private void dispatch(Input input) {
         switch (input) {
             case Input.Tick(long now) -> onTick(now);

@@ -108,6 +108,7 @@ record SyscallStep(String call, String file, int nth) {
                 // engine have other numbers in each join.
                 if (!file.equals("?")
                         && !file.endsWith("blackbox")
+                        && !file.endsWith("/commit")
                         && !file.matches("store/[^/]+/.+")) {
                     SyscallStep kind = new SyscallStep(parts.group(2), file, 0);
                     int count = countsPerThread.merge(parts.group(1) + kind, 1, Integer::sum);

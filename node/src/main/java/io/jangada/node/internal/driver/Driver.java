@@ -75,6 +75,7 @@ public final class Driver<R> implements Part {
     private final LeadershipTransfers transfers;
     private final ForwardTimeout forwardTimeout;
     private final LagDetector lagDetector;
+    private final LocalStateLoader localState;
     private final LeaseReadGuard leaseReadGuard;
     private final LeaseWaiver leaseWaiver;
     private final LeaderFailureDetector failureDetector;
@@ -154,6 +155,7 @@ public final class Driver<R> implements Part {
         this.slowDisk = dependencies.slowDisk();
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.lagDetector = new LagDetector(config.core().electionTimeoutMin());
+        this.localState = new LocalStateLoader(applier);
         this.leaseReadGuard =
                 new LeaseReadGuard(config.core(), dependencies.transport()::electionTimeoutMillis);
         this.leaseWaiver = new LeaseWaiver(dependencies.shortcuts());
@@ -379,6 +381,7 @@ public final class Driver<R> implements Part {
                 versionRaiser.raiseIfAllowed(now, raft.members(), this::proposeNodeCommand);
             }
             repairs.update(now);
+            localState.update(raft, this::restoreCommitIndex);
             sender.flush();
             finishTurn(now, ticked);
         }
@@ -656,7 +659,14 @@ public final class Driver<R> implements Part {
         }
     }
 
-    /** {@code input} is null for a step of a repair. */
+    private void restoreCommitIndex(long index) {
+        if (!snapshots.isRebasing() && !repairs.isBlocked()) {
+            recorder.interrupt();
+            raft.restoreCommitIndex(index).forEach(output -> execute(output, null, List.of()));
+        }
+    }
+
+    /** {@code input} is null for a step that has no {@link Input}, such as a repair. */
     private void execute(Output output, @Nullable Input input, List<Payload> payloads) {
         switch (output) {
             case Output.SaveHardState(var hardState) -> journal.save(hardState);
@@ -855,6 +865,10 @@ public final class Driver<R> implements Part {
 
     public RepairCoordinator repairs() {
         return repairs;
+    }
+
+    public LocalStateLoader localState() {
+        return localState;
     }
 
     public VersionTracker versions() {

@@ -1,0 +1,87 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.Part;
+import io.jangada.node.boot.LogPosition;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Establishes how far a member has caught up. After a start it makes linearizable reads until the
+ * {@link StartupGate} opens. From then on it keeps the {@link CommitHint} current, so a hint also
+ * proves that the directory once held the complete state.
+ */
+public final class CatchUpWorker implements Part {
+    /** The pause between two turns that have work. A killed member's hint is about this old. */
+    private static final long PAUSE_NANOS = 10_000_000;
+
+    private final Driver<?> driver;
+    private final StartupGate startup;
+    private final CommitHint hint;
+    private final Supplier<CompletableFuture<?>> read;
+    private Runnable wake = () -> {};
+    private CompletableFuture<?> lastRead = CompletableFuture.completedFuture(null);
+    private boolean started;
+    private boolean idle;
+    private long writtenIndex;
+
+    /**
+     * @param read starts a linearizable read that passes {@code startup}
+     */
+    public CatchUpWorker(
+            Driver<?> driver,
+            StartupGate startup,
+            CommitHint hint,
+            Supplier<CompletableFuture<?>> read) {
+        this.driver = driver;
+        this.startup = startup;
+        this.hint = hint;
+        this.read = read;
+    }
+
+    /**
+     * Sets what the driver calls when this part is idle and has new work. Before the first turn.
+     */
+    public void setWake(Runnable wake) {
+        this.wake = wake;
+    }
+
+    @Override
+    public boolean turn() {
+        if (!started) {
+            started = true;
+            driver.localState().onHintRead(hint.read());
+        }
+        if (driver.isStopped()) {
+            idle = true;
+        } else if (startup.isOpen()) {
+            driver.localState().wakeOnCommit(wake); // First, so that no commit goes unnoticed.
+            idle = !writeHint();
+            if (!idle) {
+                driver.localState().wakeOnCommit(null);
+            }
+        } else if (lastRead.isDone() && driver.status().leader() != null) {
+            lastRead = read.get();
+        }
+        return false; // Another turn at once would write the hint for each batch.
+    }
+
+    /** Returns false if there was nothing to write. */
+    public boolean writeHint() {
+        LogPosition committed = driver.localState().committed();
+        if (!started
+                || !startup.isOpen()
+                || driver.isStopped()
+                || committed.index() <= writtenIndex) {
+            return false;
+        }
+        writtenIndex = committed.index();
+        hint.write(committed);
+        return true;
+    }
+
+    @Override
+    public long patience(long usualNanos) {
+        return idle ? usualNanos : Math.min(usualNanos, PAUSE_NANOS);
+    }
+}

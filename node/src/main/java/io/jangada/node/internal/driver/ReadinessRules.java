@@ -1,0 +1,91 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.Readiness;
+import io.jangada.node.Readiness.Cause;
+import io.jangada.node.Stats;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Supplier;
+
+/**
+ * Derives a member's {@link Readiness} from what its parts have published. The first cause that
+ * applies wins, so a cause comes before its consequences. Any thread may ask. A server asks for
+ * each call, so the path of a ready member neither locks nor allocates.
+ */
+public final class ReadinessRules {
+    private final Driver<?> driver;
+    private final StartupGate startup;
+    private final @Nullable BootGuard guard;
+    private final Supplier<Stats> stats;
+
+    public ReadinessRules(
+            Driver<?> driver,
+            StartupGate startup,
+            @Nullable BootGuard guard,
+            Supplier<Stats> stats) {
+        this.driver = driver;
+        this.startup = startup;
+        this.guard = guard;
+        this.stats = stats;
+    }
+
+    public Readiness current() {
+        Status status = driver.status();
+        if (driver.isStopped()) {
+            return Readiness.notReady(Cause.STOPPED, "this member has stopped");
+        }
+        if (driver.isRefused()) {
+            return Readiness.notReady(
+                    Cause.REFUSED,
+                    "this member's data directory is refused as an older or a second copy; "
+                            + RefusalAdvice.readmit(status.self().toString()));
+        }
+        if (driver.repairs().awaitsSnapshot()) {
+            return Readiness.notReady(
+                    Cause.REPAIRING,
+                    describeWait(status)
+                            + "; this member needs another member's snapshot to repair its store");
+        }
+        if (status.leader() == null) {
+            return Readiness.notReady(Cause.NO_LEADER, describeWait(status));
+        }
+        if (driver.isBehind()) {
+            return Readiness.notReady(
+                    Cause.BEHIND, "this member lags behind the leader: " + describeWait(status));
+        }
+        if (!startup.isOpen()) {
+            return Readiness.notReady(Cause.CATCHING_UP, describeWait(status));
+        }
+        return Readiness.READY;
+    }
+
+    private String describeWait(Status status) {
+        String wait =
+                status.leader() == null && guard != null && !guard.refusedPeers().isEmpty()
+                        ? "no leader is known, and the data directories of the members %s are refused; %s"
+                                .formatted(guard.refusedPeers(), RefusalAdvice.MAJORITY)
+                        : describeProgress(status, stats.get());
+        int damaged = driver.repairs().damagedCount();
+        return damaged == 0
+                ? wait
+                : wait + "; " + damaged + " damaged log entries are not repaired yet";
+    }
+
+    static String describeProgress(Status status, Stats stats) {
+        if (stats.snapshotExpected() > 0) {
+            return "received %s of %s MiB of a snapshot"
+                    .formatted(stats.snapshotReceived() >> 20, stats.snapshotExpected() >> 20);
+        }
+        if (status.leader() == null) {
+            return "no leader is known; check that a majority of the members is running";
+        }
+        return status.lastApplied() < status.commitIndex()
+                ? "applied %s of %s committed entries"
+                        .formatted(status.lastApplied(), status.commitIndex())
+                : "waiting for a response from the leader";
+    }
+}
