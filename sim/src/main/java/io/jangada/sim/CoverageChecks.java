@@ -47,8 +47,10 @@ final class CoverageChecks {
                         .formatted(
                                 CoverageProbeNames.ALL.size() - unreached.size(),
                                 CoverageProbeNames.ALL.size()));
-        if (statistics.runs() >= SEEDS_TO_REACH_ALL_PROBES && !unreached.isEmpty()) {
-            exit = Main.fail("no run reached " + String.join(", ", unreached));
+        List<String> missed =
+                unreached.stream().filter(CoverageProbeNames.EXPECTED::contains).toList();
+        if (statistics.runs() >= SEEDS_TO_REACH_ALL_PROBES && !missed.isEmpty()) {
+            exit = Main.fail("no run reached " + String.join(", ", missed));
         }
         return exit;
     }

@@ -1,11 +1,12 @@
 package io.jangada.sim;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Lists the coverage probes: counters in rare paths of the protocol and of crash recovery. */
 final class CoverageProbeNames {
     /** The probes that simulated faults are expected to reach. */
-    static final List<String> ALL =
+    static final List<String> EXPECTED =
             List.of(
                     "append-known",
                     "append-partly-known",
@@ -14,6 +15,7 @@ final class CoverageProbeNames {
                     "append-rejected-suspect",
                     "campaign-by-transfer",
                     "campaign-of-one-without-a-vote",
+                    "commit-announcement-not-acknowledged",
                     "connection-lost-in-a-pipeline",
                     "election-not-for-this-server",
                     "follower-repairs-its-log",
@@ -30,6 +32,7 @@ final class CoverageProbeNames {
                     "proposal-over-the-limit",
                     "read-before-the-first-commit",
                     "read-by-lease",
+                    "read-confirmed-by-requester",
                     "read-question-dropped",
                     "read-question-repeated",
                     "rejection-from-the-past",
@@ -70,9 +73,11 @@ final class CoverageProbeNames {
      */
     static final List<String> RAFT_TESTS_ONLY = List.of("snapshot-before-suspect-entries");
 
-    /** Reached only by members that take shortcuts, as in the workload of that name. */
-    static final List<String> SHORTCUTS_ONLY =
-            List.of("commit-announcement-not-acknowledged", "read-confirmed-by-requester");
+    /** Every probe in the sources. Reports count against this list. */
+    static final List<String> ALL =
+            Stream.of(EXPECTED, MALICIOUS_PEER_ONLY, POWER_CUT_ROW_ONLY, RAFT_TESTS_ONLY)
+                    .flatMap(List::stream)
+                    .toList();
 
     private CoverageProbeNames() {}
 }

@@ -35,11 +35,6 @@ final class CoverageProbeNamesTest {
                 START.matcher(Files.readString(file)).results().forEach(m -> found.add(m.group(1)));
             }
         }
-        List<String> known = new ArrayList<>(CoverageProbeNames.ALL);
-        known.addAll(CoverageProbeNames.MALICIOUS_PEER_ONLY);
-        known.addAll(CoverageProbeNames.POWER_CUT_ROW_ONLY);
-        known.addAll(CoverageProbeNames.RAFT_TESTS_ONLY);
-        known.addAll(CoverageProbeNames.SHORTCUTS_ONLY);
-        assertThat(known).containsExactlyInAnyOrderElementsOf(found);
+        assertThat(CoverageProbeNames.ALL).containsExactlyInAnyOrderElementsOf(found);
     }
 }

@@ -459,6 +459,12 @@ public final class SimDisk implements Disk {
         return count;
     }
 
+    /** Returns the share of {@link #pending()} that is in one file; 0 if it does not exist. */
+    public int pending(String file) {
+        Inode inode = directory.current.get(file);
+        return inode == null ? 0 : inode.pending();
+    }
+
     /**
      * Returns an independent copy of this disk as it would be after a power cut with this outcome.
      */

@@ -92,7 +92,7 @@ public final class ClockFaultRow implements ScoreboardRow {
         KeyValueLoad clients = new KeyValueLoad(FaultScenarioRun.BUSY);
         StaleReadDetector reader = new StaleReadDetector(clients);
         LeaderTimeline leaders = new LeaderTimeline();
-        World.Run run = new World<>(seed, setup, faults, reader).withWitness(leaders).run();
+        World.Run run = reader.world(seed, setup, faults).withWitness(leaders).run();
         FaultScenarioRun result = new FaultScenarioRun(run, leaders, clients.operations());
         String name = lease ? "by lease" : "by read index";
         tally.count(RUNS);

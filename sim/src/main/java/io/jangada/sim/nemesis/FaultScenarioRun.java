@@ -7,6 +7,7 @@ import io.jangada.sim.history.Operation;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
+import io.jangada.sim.world.Features;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One simulated run of a scripted fault scenario, with queries over its history. All times are
@@ -65,10 +67,15 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> o
 
     static FaultScenarioRun of(
             long seed, Setup setup, KeyValueLoad.Size load, List<Trouble> faults) {
-        KeyValueLoad clients = new KeyValueLoad(load);
+        return of(new Scene(seed, setup, load, faults), features -> {});
+    }
+
+    static FaultScenarioRun of(Scene scene, Consumer<Features<?>> configure) {
+        KeyValueLoad clients = new KeyValueLoad(scene.load());
         LeaderTimeline leaders = new LeaderTimeline();
-        World.Run run =
-                new Scene(seed, setup, load, faults).world(clients).withWitness(leaders).run();
+        World<?> world = scene.world(clients).withWitness(leaders);
+        configure.accept(Features.of(world));
+        World.Run run = world.run();
         return new FaultScenarioRun(run, leaders, clients.operations());
     }
 

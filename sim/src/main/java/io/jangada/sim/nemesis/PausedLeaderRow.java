@@ -55,7 +55,7 @@ public final class PausedLeaderRow implements ScoreboardRow {
         StaleReadDetector reader = new StaleReadDetector(clients);
         LeaderTimeline leaders = new LeaderTimeline();
         List<Trouble> faults = seed % 2 == 0 ? suspended(members, at, end) : paused(at);
-        World.Run run = new World<>(seed, setup, faults, reader).withWitness(leaders).run();
+        World.Run run = reader.world(seed, setup, faults).withWitness(leaders).run();
         FaultScenarioRun result = new FaultScenarioRun(run, leaders, clients.operations());
         tally.count(CASES);
         LeaderTimeline.Tenure old = result.requireLeaderAt(at, tally, "pause");

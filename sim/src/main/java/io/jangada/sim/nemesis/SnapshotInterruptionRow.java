@@ -3,9 +3,11 @@ package io.jangada.sim.nemesis;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.ScoreboardRow;
 import io.jangada.sim.world.Coverage;
+import io.jangada.sim.world.Features;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Trouble.Interrupt;
@@ -95,7 +97,9 @@ public final class SnapshotInterruptionRow implements ScoreboardRow {
                         false,
                         SNAPSHOTS,
                         base.pace());
-        FaultScenarioRun result = FaultScenarioRun.of(seed, setup, LOAD, List.of(interrupt));
+        // The row compares the snapshot files of both members, and an engine's leader has none.
+        Scene scene = new Scene(seed, setup, LOAD, List.of(interrupt));
+        FaultScenarioRun result = FaultScenarioRun.of(scene, Features::keepOnHeap);
         String name = label(how) + " after " + chunks + " chunks";
         if (!result.checkSafety(tally, name)) {
             return;

@@ -6,8 +6,12 @@ import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.Response;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.Features;
 import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.StoreWorkload;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +40,13 @@ final class StaleReadDetector implements StoreWorkload<Result> {
 
     StaleReadDetector(KeyValueLoad load) {
         this.load = load;
+    }
+
+    /** Returns a run in which every other read asks for a lease, if the clocks allow that. */
+    World<Result> world(long seed, Setup setup, List<Trouble> faults) {
+        World<Result> world = new World<>(seed, setup, faults, this);
+        Features.of(world).alwaysUseLeases();
+        return world;
     }
 
     @Override

@@ -124,7 +124,7 @@ public final class FailureTraceRecorder implements Witness {
             states.put(done.id, state);
             for (Output output : done.outputs) {
                 if (output instanceof Output.Send(var to, var message)) {
-                    sent.add(new Sent(to.value(), text(Codec.encode(message))));
+                    sent.add(new Sent(to.value(), text(Codec.encode(CoreMessages.of(message)))));
                 } else {
                     others.add(RaftTraceFormatter.format(output));
                 }
@@ -136,7 +136,7 @@ public final class FailureTraceRecorder implements Witness {
                 Kind.INPUT,
                 done.id.value(),
                 nanos,
-                text(Codec.encode(done.input)),
+                text(Codec.encode(CoreMessages.of(done.input))),
                 state,
                 left == Long.MAX_VALUE ? -1 : Math.max(0, left),
                 sent,

@@ -99,7 +99,7 @@ public final class ScriptRecorder implements Witness {
             server.before = TickTranslator.encodeBefore(raft);
             server.origin = server.origin == null ? Long.valueOf(time) : server.origin;
         }
-        server.pending = step(id, server, input);
+        server.pending = step(id, server, CoreMessages.of(input));
     }
 
     /**
@@ -201,7 +201,8 @@ public final class ScriptRecorder implements Witness {
             case Output.SaveHardState(var hardState) -> server.saves.add(hardState);
             case Output.Append append ->
                     server.appends.add(new PendingAppend(append.write(), append.entries()));
-            case Output.Send(var to, var message) -> sent.put(new MessageKey(id, to, message), now);
+            case Output.Send(var to, var message) ->
+                    sent.put(new MessageKey(id, to, CoreMessages.of(message)), now);
             case Output.Restore ignored -> markUnreproducible(id + " restores a snapshot");
             case Output.Commit ignored -> {}
             case Output.FetchSnapshot ignored -> {}

@@ -79,7 +79,7 @@ public final class ViolationReport {
                             .formatted(violation.invariant()));
         } else if (reason == null) {
             lines.add(
-                    "no scenario: with the same inputs the cores alone do not violate %s, so the bug is outside the core"
+                    "no scenario: with the same inputs the cores alone do not violate %s, so the bug is outside the core, or needs its shortcuts"
                             .formatted(violation.invariant()));
         } else {
             lines.add("no scenario: cores alone cannot reproduce this run, because " + reason);

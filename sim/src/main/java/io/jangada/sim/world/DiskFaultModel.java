@@ -23,6 +23,9 @@ final class DiskFaultModel implements SimDisk.Faults {
         }
     }
 
+    /** A file that a member writes all the time, never fsyncs, and can do without. */
+    static final String COMMIT_HINT = "commit";
+
     private final World<?> world;
     private final Choice choice;
     private final CrashPointInjector crashPoints;
@@ -98,6 +101,9 @@ final class DiskFaultModel implements SimDisk.Faults {
     public SimDisk.Fault next(SimDisk.Kind kind, String file) {
         if (operationsLeft >= 0 && operationsLeft-- == 0) {
             throw new SimulatedCrash();
+        }
+        if (file.equals(COMMIT_HINT)) {
+            return SimDisk.Fault.NONE; // It would use up the faults that are meant for the log.
         }
         crashPoints.beforeOperation(kind, file);
         if (countAndCheckNumberedFault(kind)) {

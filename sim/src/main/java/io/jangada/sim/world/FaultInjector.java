@@ -147,7 +147,7 @@ final class FaultInjector<R> {
 
     /** Cuts the power as soon as one of the disks has pending writes, or after the last poll. */
     private void powerCut(List<SimHost<R>> hosts, long down, int pollsLeft) {
-        if (pollsLeft > 0 && hosts.stream().allMatch(host -> host.disk.pending() == 0)) {
+        if (pollsLeft > 0 && hosts.stream().noneMatch(SimHost::hasPendingWrites)) {
             world.eventQueue().after(POLL_NANOS, () -> powerCut(hosts, down, pollsLeft - 1));
             return;
         }

@@ -21,6 +21,7 @@ public final class Features<R> {
     final Set<Variant> variants = EnumSet.noneOf(Variant.class);
     boolean latestVersion;
     boolean mixedShortcuts;
+    boolean alwaysUsesLeases;
     @Nullable Function<MachineStorage.Host, MachineStorage<R>> storage;
 
     Features(World<R> world) {
@@ -45,6 +46,11 @@ public final class Features<R> {
     /** Runs {@link Workload#machine} also for a {@link StoreWorkload}. */
     public void keepOnHeap() {
         onHeap = true;
+    }
+
+    /** Lets clients make lease reads throughout. Otherwise only one seed of three does. */
+    public void alwaysUseLeases() {
+        alwaysUsesLeases = true;
     }
 
     boolean isShipped() {

@@ -26,7 +26,10 @@ final class ShortcutEnvironment implements Extension {
     ShortcutEnvironment(World<?> world, boolean mixed) {
         this.world = world;
         this.choice = world.choice("shortcuts");
-        this.leaseUse = LeaseUse.values()[choice.below(LeaseUse.values().length)];
+        this.leaseUse =
+                world.features().alwaysUsesLeases
+                        ? LeaseUse.ALWAYS
+                        : LeaseUse.values()[choice.below(LeaseUse.values().length)];
         int without = mixed && choice.happens(0.2) ? choice.below(world.setup().members()) : -1;
         world.hosts().forEach(host -> host.takesShortcuts = host.number != without);
         world.setClientsUseLeases(leaseUse == LeaseUse.ALWAYS);

@@ -38,12 +38,16 @@ final class SimHost<R> {
     private static final int SNAPSHOT = 2;
     private static final int FIRST_LANE = 3;
     private static final List<Lane> LANES = List.of(Lane.values());
-    private static final int AGENT_COUNT = FIRST_LANE + LANES.size();
+    private static final int CATCH_UP = FIRST_LANE + LANES.size();
+    private static final int AGENT_COUNT = CATCH_UP + 1;
 
     /** How often an idle agent polls for work, as the product's threads do. */
     private static final long IDLE_NANOS = 500_000_000;
 
     private static final long SNAPSHOT_IDLE_NANOS = 50_000_000;
+
+    /** The catch-up worker is only polled. At its own pace it would dominate a quiet run. */
+    private static final long CATCH_UP_IDLE_NANOS = 100_000_000;
 
     private final World<R> world;
     final int number;
@@ -274,7 +278,10 @@ final class SimHost<R> {
         for (Lane lane : LANES) {
             agents.add(started.disk(lane));
         }
-        for (int agent = 0; agent < AGENT_COUNT; agent++) {
+        if (isShipped()) {
+            agents.add(started.catchUpWorker(() -> {}));
+        }
+        for (int agent = 0; agent < agents.size(); agent++) {
             woken[agent] = false;
             wake(agent);
             idleNanos[agent] = idleNanos(agent, config);
@@ -294,8 +301,7 @@ final class SimHost<R> {
                         () -> wake(SNAPSHOT),
                         lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
         Member.Instruments instruments = WitnessObserver.instruments(world, this);
-        boolean shortcuts = takesShortcuts && release != Release.OLD;
-        return shortcuts && world.features().isShipped()
+        return isShipped()
                 ? Member.assemble(
                         config,
                         storage,
@@ -318,14 +324,18 @@ final class SimHost<R> {
                         wakes,
                         instruments,
                         release.support(),
-                        shortcuts);
+                        takesShortcuts && release != Release.OLD);
+    }
+
+    private boolean isShipped() {
+        return world.features().isShipped() && takesShortcuts && release != Release.OLD;
     }
 
     private static long idleNanos(int agent, Config config) {
         return switch (agent) {
             case DRIVER -> config.tick();
             case SNAPSHOT -> SNAPSHOT_IDLE_NANOS;
-            default -> IDLE_NANOS;
+            default -> agent == CATCH_UP ? CATCH_UP_IDLE_NANOS : IDLE_NANOS;
         };
     }
 
@@ -390,7 +400,7 @@ final class SimHost<R> {
             world.onFatal(this, fatalReason);
         } else if (worked) {
             wake(agent);
-        } else {
+        } else if (agent != CATCH_UP) {
             scheduleEarlyWake(agent);
         }
     }
@@ -469,6 +479,11 @@ final class SimHost<R> {
             crash();
         }
         world.eventQueue().after(downNanos, this::start);
+    }
+
+    /** Whether a power cut could lose anything that the member means to make durable. */
+    boolean hasPendingWrites() {
+        return disk.pending() > disk.pending(DiskFaultModel.COMMIT_HINT);
     }
 
     void powerCut() {

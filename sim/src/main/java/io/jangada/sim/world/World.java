@@ -555,6 +555,7 @@ public final class World<R> {
     }
 
     void onConnected(SimHost<?> from, SimHost<?> to) {
+        coverage.count("boot accepted");
         extensions.forEach(each -> each.onConnected(from, to));
     }
 

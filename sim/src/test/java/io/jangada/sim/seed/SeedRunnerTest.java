@@ -43,30 +43,23 @@ final class SeedRunnerTest {
 
     @ParameterizedTest
     @EnumSource
-    void clusterSurvivesEveryFamily(Family family) {
+    void clusterSurvivesEveryFamilyWhoseFaultsTakeEffect(Family family) {
+        long happened = 0;
         for (long seed = 7; seed <= 9; seed++) {
             World.Run run = run(family, seed);
             assertThat(run.violation()).as("seed %d", seed).isNull();
             assertThat(run.events()).isGreaterThan(1000);
             assertThat(run.checks()).isGreaterThan(run.events());
             assertThat(run.acknowledged()).isGreaterThan(20);
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"CALM", "MIX"})
-    void faultsOfEveryFamilyTakeEffect(Family family) {
-        long happened = 0;
-        for (long seed = 1; seed <= 3; seed++) {
             happened +=
-                    run(family, seed).coverage().counts().keySet().stream()
+                    run.coverage().counts().keySet().stream()
                             .filter(what ->
                                     what.startsWith("took effect") || what.startsWith("disk"))
                             .count();
         }
-        assertThat(happened).isPositive();
+        if (family != Family.CALM) {
+            assertThat(happened).isPositive();
+        }
     }
 
     /** Every seed that ever failed runs in every build, at the length at which it failed. */
