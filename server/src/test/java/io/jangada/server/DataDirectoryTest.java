@@ -123,6 +123,8 @@ final class DataDirectoryTest {
         ClusterBootstrap bootstrap = open(config("a", TWO)).bootstrap();
         Path file = folder.resolve("data").resolve("cluster");
         Files.delete(file);
+        Files.delete(folder.resolve("data/member/cluster"));
+        Files.delete(folder.resolve("data/incarnation"));
         assertThatThrownBy(() -> open(config("b", TWO)))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(
@@ -149,7 +151,7 @@ final class DataDirectoryTest {
                                         "a b",
                                         List.of("http://x:1", "http://y:2"))));
         Path file = Files.createDirectories(folder.resolve("data")).resolve("cluster");
-        joined.write(file);
+        joined.write(folder.resolve("data"));
         assertThat(ClusterBootstrap.read(file)).isEqualTo(joined);
         ClusterBootstrap bootstrap = open(config("b", TWO)).bootstrap();
         assertThat(bootstrap).isEqualTo(joined);
@@ -172,9 +174,10 @@ final class DataDirectoryTest {
                         type + PosixFilePermissions.toString(Files.getPosixFilePermissions(each)));
             }
         }
-        assertThat(permissions).containsKeys("", "cluster", "member/identity", "store/engine-1");
+        assertThat(permissions)
+                .containsKeys("", "cluster", "member/identity", "member/store/engine-1");
         // RocksDB sets the mode of its own files; their directory keeps others out.
-        permissions.keySet().removeIf(name -> name.startsWith("store/engine-1/"));
+        permissions.keySet().removeIf(name -> name.startsWith("member/store/engine-1/"));
         assertThat(permissions.values()).containsOnly("drwx------", "-rw-------");
     }
 
@@ -191,7 +194,9 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void reportsCorruptClusterFile() throws Exception {
+    void reportsCorruptClusterFileWithoutAnotherCopy() throws Exception {
+        open(config("a", TWO));
+        Files.delete(folder.resolve("data/member/cluster"));
         Path file = Files.createDirectories(folder.resolve("data")).resolve("cluster");
         Files.writeString(file, "jangada cluster 2\n");
         assertThatThrownBy(() -> open(config("a", TWO)))

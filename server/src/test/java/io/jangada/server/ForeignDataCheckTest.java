@@ -26,6 +26,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class ForeignDataCheckTest {
     /** Writes the first bytes of a bbolt database, which only a file named db needs. */
     private static void createEtcdFile(Path file) throws IOException {
         Files.createDirectories(file.resolveSibling(""));
-        ByteBuffer head = ByteBuffer.allocate(32).order(ByteOrder.nativeOrder());
+        ByteBuffer head = ByteBuffer.allocate(512).order(ByteOrder.nativeOrder());
         Files.write(file, head.putInt(16, 0xED0CDAED).array());
     }
 
@@ -173,6 +174,9 @@ final class ForeignDataCheckTest {
                 .anyMatch(line -> line.endsWith("serves its own data and ignores those files"));
 
         createEtcdFile(data().resolve("member/snap/db"));
+        for (String older : List.of("member/snap/db", "member/snap")) {
+            Files.setLastModifiedTime(data().resolve(older), FileTime.fromMillis(0));
+        }
         assertThat(config(data()).warnings()).anyMatch(line -> line.contains("(member/snap)"));
         DataDirectory.open(config(data())).storage().journal().close();
         assertThat(CommandResult.run("verify", data().toString()).out()).endsWith("  sound\n");

@@ -137,12 +137,13 @@ final class StoreDirectoryTest {
         fill(twin);
         fill(other, "--initial-cluster-token=other");
         Path store = data.resolve("store");
-        Files.move(store, folder.resolve("own"));
+        Path inner = data.resolve("member/store");
+        Files.move(inner, folder.resolve("own"));
 
-        Files.move(other.resolve("store"), store);
+        Files.move(other.resolve("member/store"), inner);
         assertRefused("the store in " + store + " belongs to cluster ");
         StoreFiles.delete(data);
-        Files.move(twin.resolve("store"), store);
+        Files.move(twin.resolve("member/store"), inner);
         assertRefused("the store in " + store + " belongs to another data directory of member ");
         StoreFiles.delete(data);
 

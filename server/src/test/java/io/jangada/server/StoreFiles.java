@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ public final class StoreFiles {
 
     /** The largest table file of the active engine, which holds values. */
     public static Path largestTable(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("store"))) {
+        try (Stream<Path> files = Files.walk(data.resolve("store"), FileVisitOption.FOLLOW_LINKS)) {
             return files.filter(file -> data.relativize(file).toString().matches(".*engine-.*sst"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()))
                     .orElseThrow();
@@ -72,11 +73,12 @@ public final class StoreFiles {
 
     /** Deletes {@code store} with all its contents. */
     public static void delete(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("store"))) {
+        try (Stream<Path> files = Files.walk(data.resolve("store").toRealPath())) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         }
+        Files.deleteIfExists(data.resolve("store"));
     }
 
     /** Writes a key into a stopped member's store alone, with valid checksums and no log entry. */

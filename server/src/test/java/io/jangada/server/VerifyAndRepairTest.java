@@ -314,7 +314,7 @@ final class VerifyAndRepairTest {
             writeValues(member, 1, 1);
         }
         StoreFiles.delete(data);
-        Files.move(other.resolve("store"), data.resolve("store"));
+        Files.move(other.resolve("member/store"), data.resolve("member/store"));
         CommandResult verify = CommandResult.run("verify", data.toString());
         assertThat(verify.exit()).isEqualTo(1);
         assertThat(verify.out())
@@ -484,6 +484,10 @@ final class VerifyAndRepairTest {
     @Test
     void verifyChecksTheClusterFile() throws Exception {
         run(1);
+        flip(data.resolve("member/cluster"), 40);
+        assertThat(CommandResult.run("verify", data.toString()).out())
+                .contains("member/cluster: the file is damaged", "rewritten from the intact one");
+        Files.delete(data.resolve("member/cluster"));
         Files.writeString(data.resolve("cluster"), "jangada cluster 9\n");
         assertThat(CommandResult.run("verify", data.toString()).out())
                 .contains("cluster has an unsupported format version");
@@ -513,13 +517,8 @@ final class VerifyAndRepairTest {
         assertThat(result.exit()).isEqualTo(1);
         assertThat(result.out())
                 .contains("DAMAGED        peers: the file cannot be read\n")
-                .contains(
-                        "what to do: delete the file "
-                                + peers
-                                + "; the member will create it again\n");
-        assertThat(CommandResult.run("repair", "--yes", data.toString()).exit()).isEqualTo(1);
-        Files.delete(peers);
-        assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
+                .contains("what to do: start the member");
         assertThat(count()).isEqualTo(1);
+        assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
     }
 }

@@ -57,6 +57,27 @@ public final class IncarnationFile implements Incarnations {
         return new IncarnationFile(file, known);
     }
 
+    /**
+     * Like {@link #open}, but logs and deletes a file that is unreadable or corrupt. Use it only
+     * with a {@code BootGuard}, which keeps its own record of the peers' incarnations.
+     *
+     * @throws IOException if such a file cannot be deleted
+     */
+    public static IncarnationFile openOrReset(Path file) throws IOException {
+        try {
+            return open(file);
+        } catch (IOException damaged) {
+            System.getLogger(IncarnationFile.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            file
+                                    + " is damaged, and is written again as the peers connect: "
+                                    + damaged.getMessage());
+            Files.delete(file);
+            return open(file);
+        }
+    }
+
     @Override
     public synchronized long known(ServerId member) {
         return known.getOrDefault(member, 0L);

@@ -116,7 +116,7 @@ final class FailingDiskIT {
         List<String> arguments = new ArrayList<>(List.of("-f", "-ttt", "-e", "trace=pread64"));
         arguments.addAll(List.of("-e", "inject=pread64:error=EIO"));
         arguments.addAll(List.of("-p", Long.toString(CLUSTER.member(victim).pid())));
-        try (Stream<Path> files = Files.walk(CLUSTER.data(victim).resolve("store"))) {
+        try (Stream<Path> files = Files.walk(CLUSTER.data(victim).resolve("member/store"))) {
             files.map(Path::toString)
                     .filter(file -> file.endsWith(".sst"))
                     .forEach(file -> arguments.addAll(List.of("-P", file)));

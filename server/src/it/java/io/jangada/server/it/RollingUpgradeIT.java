@@ -163,7 +163,7 @@ final class RollingUpgradeIT {
         workload.sendOtherCommands(1);
         assertClusterVersion(ClusterVersion.INITIAL);
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-            assertThat(cluster.data(member).resolve("store")).doesNotExist();
+            assertThat(cluster.data(member).resolve("store/engine-1")).doesNotExist();
         }
 
         stop(2);

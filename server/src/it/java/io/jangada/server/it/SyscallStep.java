@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One point at which a fault can be injected: the n-th system call of one kind on one file. Calls
@@ -88,7 +89,10 @@ record SyscallStep(String call, String file, int nth) {
         command.addAll(List.of("-o", trace.toString(), "-e", "trace=" + call));
         if (!file.equals(PEERS)) {
             snapshotIds.stream()
-                    .map(id -> data.resolve(file.replace("-" + SNAPSHOT_ID, "-" + id)))
+                    .map(id -> file.replace("-" + SNAPSHOT_ID, "-" + id))
+                    // A call names the store through its link, and a descriptor by its real path.
+                    .flatMap(name -> Stream.of(name, name.replaceFirst("^store", "member/store")))
+                    .map(data::resolve)
                     .distinct()
                     .forEach(path -> command.addAll(List.of("-P", path.toString())));
         }
@@ -141,7 +145,8 @@ record SyscallStep(String call, String file, int nth) {
             return "?";
         }
         String below = path.group(1) == null ? "" : path.group(1).substring(1);
-        return SUFFIX.matcher(below).replaceFirst(SNAPSHOT_ID);
+        return SUFFIX.matcher(below.replaceFirst("^member/store", "store"))
+                .replaceFirst(SNAPSHOT_ID);
     }
 
     @Override

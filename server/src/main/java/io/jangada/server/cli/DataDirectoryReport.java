@@ -14,8 +14,10 @@ import io.jangada.raft.Members;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.DirectoryLayout;
 import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.datadir.StoreInspection;
+import io.jangada.transport.IncarnationFile;
 
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +102,6 @@ record DataDirectoryReport(
                             .formatted(directory));
         }
         String[] files = directory.resolve(DataDirectory.MEMBER).toFile().list();
-        boolean wasStarted = Files.exists(directory.resolve(DataDirectory.CLUSTER));
         String advice = "; give the directory that is the server's --data-dir";
         if (!Files.isDirectory(directory.resolve(DataDirectory.MEMBER))) {
             throw new StartupException(
@@ -108,7 +109,7 @@ record DataDirectoryReport(
                             + " is not a data directory: it has no subdirectory \"member\""
                             + advice);
         }
-        if (files != null && files.length == 0 && !wasStarted) {
+        if (files != null && files.length == 0) {
             throw new StartupException(
                     directory
                             + " is not a data directory: its subdirectory \"member\" is empty"
@@ -116,31 +117,35 @@ record DataDirectoryReport(
         }
     }
 
-    /** Checks the files outside {@code member/} that can prevent a start. */
+    /** Checks the server's small files. */
     private static void checkOtherFiles(Path directory, List<Finding> findings) {
-        if (Files.exists(directory.resolve(DataDirectory.RESTORING))) {
+        if (DataDirectory.hasUnfinishedRestore(directory)) {
             findings.add(new Finding(Finding.Effect.REFUSED, RecoveryAdvice.UNFINISHED_RESTORE));
         }
         try {
-            DataDirectory.openPeers(directory);
-        } catch (StartupException unreadable) {
-            findings.add(new Finding(Finding.Effect.REFUSED, RecoveryAdvice.UNREADABLE_PEERS_FILE));
+            IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
+        } catch (IOException _) {
+            findings.add(new Finding(Finding.Effect.IGNORED, "peers: the file cannot be read"));
         }
     }
 
     private static @Nullable ClusterBootstrap readBootstrap(
             Path directory, List<Finding> findings) {
-        Path file = directory.resolve("cluster");
-        if (!Files.exists(file)) {
-            findings.add(
-                    new Finding(
-                            Finding.Effect.NOTED,
-                            "cluster: the file is missing, as in versions before 0.3.0; the server"
-                                    + " uses its flags instead"));
-            return null;
-        }
         try {
-            return ClusterBootstrap.read(file);
+            DirectoryLayout layout = new DirectoryLayout(directory);
+            ClusterBootstrap bootstrap = layout.readBootstrap();
+            if (layout.isBootstrapDamaged()) {
+                findings.add(
+                        new Finding(Finding.Effect.MENDED, "member/cluster: the file is damaged"));
+            }
+            if (bootstrap == null) {
+                findings.add(
+                        new Finding(
+                                Finding.Effect.NOTED,
+                                "cluster: the file is missing, as in versions before 0.3.0; the"
+                                        + " server uses its flags instead"));
+            }
+            return bootstrap;
         } catch (StartupException unreadable) {
             findings.add(new Finding(Finding.Effect.REFUSED, unreadable.userMessage()));
             return null;

@@ -20,9 +20,6 @@ record RecoveryAdvice(String atNextStart, String action) {
     static final String UNFINISHED_RESTORE =
             DataDirectory.RESTORING + ": a restore into the directory was not finished";
 
-    /** The text of the finding for a corrupt file of peer incarnations. */
-    static final String UNREADABLE_PEERS_FILE = DataDirectory.PEERS + ": the file cannot be read";
-
     /** The start of the finding for a corrupt storage engine. */
     static final String CORRUPT_STORE = DataDirectory.STORE + ": ";
 
@@ -76,11 +73,6 @@ record RecoveryAdvice(String atNextStart, String action) {
         }
         if (what.endsWith(FOREIGN_STORE_REMEDY)) {
             return FOREIGN_STORE_REMEDY;
-        }
-        if (what.equals(UNREADABLE_PEERS_FILE)) {
-            return "delete the file "
-                    + directory.resolve(DataDirectory.PEERS)
-                    + "; the member will create it again";
         }
         return what.endsWith("start it once more with --force-new-cluster")
                 ? "start it once more with --force-new-cluster"

@@ -134,10 +134,18 @@ public final class SnapshotCommand implements Callable<Integer> {
         } catch (AccessDeniedException _) {
             throw new StartupException(file + ": permission denied");
         } catch (NoSuchFileException missing) {
-            throw new StartupException(file + ": no such file");
+            throw new StartupException(file + ": no such file" + adviceForMissing(file));
         } catch (IOException refused) {
             throw new StartupException(String.valueOf(refused.getMessage()));
         }
+    }
+
+    /** etcd's runbooks take {@code member/snap/db} of a stopped member as a backup. */
+    private static String adviceForMissing(Path file) {
+        return file.endsWith("snap/db") && Files.exists(file.resolve("../../identity").normalize())
+                ? "; a Jangada member has no single database file: start it, which needs no quorum,"
+                        + " and run \"jangada snapshot save FILE\" against it"
+                : "";
     }
 
     /** {@code TMPDIR} or the JVM's temporary directory; {@code fallback} if that is read-only. */

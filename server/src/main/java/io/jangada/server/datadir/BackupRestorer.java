@@ -7,7 +7,6 @@ import io.jangada.node.Chance;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
@@ -20,7 +19,6 @@ import io.jangada.server.etcd.state.ServerStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -86,10 +84,11 @@ public record BackupRestorer(
             throw new StartupException("cannot create data directory " + directory, failed);
         }
         try {
+            new DirectoryLayout(absolute).arrange();
             // A server refuses the directory until this marker is deleted below.
-            Path restoring = absolute.resolve(DataDirectory.RESTORING);
-            DurableText.write(restoring, "of " + backup.file() + "\n");
-            bootstrap.write(absolute.resolve(DataDirectory.CLUSTER));
+            MirroredText restoring = MirroredText.of(absolute, DataDirectory.RESTORING);
+            restoring.write("of " + backup.file() + "\n");
+            bootstrap.write(absolute);
             Seed.bootstrap(
                     disks.open(absolute.resolve(DataDirectory.MEMBER)),
                     Identity.expected(
@@ -101,11 +100,9 @@ public record BackupRestorer(
                     ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
                     clusterVersion);
             if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
-                DurableText.write(absolute.resolve(DataDirectory.RESTORED_FOR_ENGINE), "");
+                MirroredText.of(absolute, DataDirectory.RESTORED_FOR_ENGINE).write("");
             }
-            DurableText.force(absolute);
-            Files.delete(restoring);
-            DurableText.force(absolute);
+            restoring.delete();
         } catch (UncheckedIOException | IOException failed) {
             throw new StartupException(
                     "the restore into data directory %s did not finish; delete it and restore again"
@@ -175,8 +172,8 @@ public record BackupRestorer(
         if (!Files.exists(directory)) {
             return;
         }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-            if (!entries.iterator().hasNext()) {
+        try {
+            if (new DirectoryLayout(directory).hasOnlyOuterFiles()) {
                 return;
             }
         } catch (IOException unreadable) {

@@ -1,6 +1,5 @@
 package io.jangada.server.datadir;
 
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -285,7 +284,8 @@ public record ClusterBootstrap(
         return mode != Mode.JOINED && knownMembers.size() == 1;
     }
 
-    public void write(Path file) throws IOException {
+    /** Stores this record in {@code dataDir}, durably. */
+    public void write(Path dataDir) throws IOException {
         StringBuilder text = new StringBuilder(VERSION).append('\n');
         text.append(Long.toHexString(clusterId)).append('\n');
         text.append(memberId).append('\n');
@@ -295,12 +295,20 @@ public record ClusterBootstrap(
             text.append(member.parseId()).append(' ').append(String.join(",", member.peerUrls()));
             text.append(' ').append(member.name()).append('\n');
         }
-        DurableText.write(file, text.toString());
+        MirroredText.of(dataDir, DataDirectory.CLUSTER).write(text.toString());
     }
 
     public static ClusterBootstrap read(Path file) throws StartupException {
         try {
-            List<String> lines = Files.readAllLines(file);
+            return parse(file, Files.readString(file));
+        } catch (IOException cause) {
+            throw new StartupException(file + " cannot be read", cause);
+        }
+    }
+
+    static ClusterBootstrap parse(Path file, String text) throws StartupException {
+        try {
+            List<String> lines = text.lines().toList();
             if (!lines.getFirst().equals(VERSION)) {
                 throw new StartupException(
                         file + " has an unsupported format version: \"" + lines.getFirst() + "\"");
@@ -321,7 +329,7 @@ public record ClusterBootstrap(
                             : Mode.valueOf(modeLine.toUpperCase(Locale.ROOT)),
                     modeLine.startsWith(RESTORED) ? modeLine.substring(RESTORED.length()) : "",
                     knownMembers);
-        } catch (IOException | RuntimeException cause) {
+        } catch (RuntimeException cause) {
             throw new StartupException(file + " cannot be read", cause);
         }
     }

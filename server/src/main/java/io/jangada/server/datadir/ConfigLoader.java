@@ -6,7 +6,6 @@ import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -23,19 +22,19 @@ public final class ConfigLoader implements ExistingData {
 
     @Override
     public boolean hasMember(Path directory) {
-        return Files.exists(directory.resolve(DataDirectory.CLUSTER));
+        try {
+            return new DirectoryLayout(directory).readBootstrap() != null;
+        } catch (StartupException _) {
+            return true; // The start reports the damaged record.
+        }
     }
 
     @Override
     public boolean hasMatchingMember(
             Flags flags, Path directory, InitialCluster cluster, List<String> warnings)
             throws StartupException {
-        if (!hasMember(directory)) {
-            return false;
-        }
-        ClusterBootstrap bootstrap =
-                ClusterBootstrap.read(directory.resolve(DataDirectory.CLUSTER));
-        if (!bootstrap.matchesFlags(flags)) {
+        ClusterBootstrap bootstrap = new DirectoryLayout(directory).readBootstrap();
+        if (bootstrap == null || !bootstrap.matchesFlags(flags)) {
             return false;
         }
         if (flags.isSet("initial-cluster")

@@ -1,7 +1,5 @@
 package io.jangada.server.datadir;
 
-import io.jangada.node.storage.DurableText;
-
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -16,14 +14,11 @@ public final class CorruptAlarmFile {
     private static final System.Logger LOG = System.getLogger(CorruptAlarmFile.class.getName());
     private static final String PREFIX = "CORRUPT since the check at index ";
     private static final Pattern TEXT = Pattern.compile(PREFIX + "([1-9][0-9]{0,17})\n");
-    private static final int BYTES_MAX = 100;
 
-    private final Path directory;
-    private final Path file;
+    private final MirroredText files;
 
     public CorruptAlarmFile(Path directory) {
-        this.directory = directory;
-        this.file = directory.resolve(FILE);
+        this.files = MirroredText.of(directory, FILE);
     }
 
     /**
@@ -31,18 +26,18 @@ public final class CorruptAlarmFile {
      * counts as an alarm that any check can clear.
      */
     public long read() {
-        if (Files.notExists(file)) {
+        if (Files.notExists(files.original()) && Files.notExists(files.mirror())) {
             return 0;
         }
-        try {
-            Matcher text = TEXT.matcher(Files.size(file) > BYTES_MAX ? "" : Files.readString(file));
-            if (text.matches()) {
-                return Long.parseLong(text.group(1));
-            }
-        } catch (IOException _) {
-            // Reported below, like any other damage.
+        String original = files.readOriginal();
+        Matcher text =
+                TEXT.matcher(original == null ? String.valueOf(files.readMirror()) : original);
+        if (text.matches()) {
+            return Long.parseLong(text.group(1));
         }
-        LOG.log(Level.WARNING, file + " is damaged; assuming that the CORRUPT alarm is raised");
+        LOG.log(
+                Level.WARNING,
+                files.mirror() + " is damaged; assuming that the CORRUPT alarm is raised");
         return 1;
     }
 
@@ -50,15 +45,15 @@ public final class CorruptAlarmFile {
     public void write(long checkIndex) {
         try {
             if (checkIndex > 0) {
-                DurableText.write(file, PREFIX + checkIndex + "\n");
-            } else if (Files.deleteIfExists(file)) {
-                DurableText.force(directory);
+                files.write(PREFIX + checkIndex + "\n");
+            } else {
+                files.delete();
             }
         } catch (IOException failed) {
             LOG.log(
                     Level.ERROR,
                     "cannot update %s, so a restart would undo the change of the CORRUPT alarm: %s"
-                            .formatted(file, failed.getMessage()));
+                            .formatted(files.mirror(), failed.getMessage()));
         }
     }
 }

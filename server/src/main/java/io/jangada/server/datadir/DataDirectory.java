@@ -1,9 +1,10 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.DurableDatabase;
 import io.jangada.node.Chance;
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.boot.BootGuard;
-import io.jangada.node.storage.DurableText;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -29,10 +30,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A member's opened and locked data directory. The file {@code cluster} holds the bootstrap record;
- * {@code member/} holds the write-ahead log, the snapshots, the identity, the boots and the flight
- * recorder; {@code store/} holds the storage engine; {@code peers} holds the incarnations of the
- * other members.
+ * A member's opened and locked data directory. {@code member/} holds all its state, and {@link
+ * DirectoryLayout} explains the files beside it.
  */
 public record DataDirectory(
         ClusterBootstrap bootstrap,
@@ -45,10 +44,10 @@ public record DataDirectory(
     /** The file that holds the {@link ClusterBootstrap}. */
     public static final String CLUSTER = "cluster";
 
-    /** The subdirectory for the write-ahead log, the snapshots and the identity. */
+    /** The subdirectory with the whole state of the member. */
     public static final String MEMBER = "member";
 
-    /** The subdirectory for the storage engine; it does not exist at cluster version 1. */
+    /** The path of the storage engine, normally a {@link StoreLink}. */
     public static final String STORE = "store";
 
     /** A marker file that exists while a restore into the directory is unfinished. */
@@ -82,22 +81,23 @@ public record DataDirectory(
     public static DataDirectory open(ServerConfig config, StoreDirectory store)
             throws StartupException {
         Path directory = config.dataDir();
-        if (Files.exists(directory.resolve(RESTORING))) {
+        if (hasUnfinishedRestore(directory)) {
             throw new StartupException(
                     "data directory "
                             + directory
                             + ": a restore into it was not finished; delete it and restore again");
         }
-        Path file = directory.resolve(CLUSTER);
         if (config.forceNewCluster() && !Files.exists(directory.resolve(IDENTITY))) {
             throw new StartupException(
                     "--force-new-cluster needs the data of an existing member, but data directory "
                             + directory
                             + " has none");
         }
-        boolean isRestart =
-                Files.exists(file); // If not, the peers are about to confirm the member.
-        ClusterBootstrap bootstrap = loadOrCreateBootstrap(config, file);
+        DirectoryLayout found = new DirectoryLayout(directory);
+        change(directory, found::arrange);
+        ClusterBootstrap stored = new DirectoryLayout(directory).readBootstrap();
+        boolean isRestart = stored != null; // If not, the peers are about to confirm the member.
+        ClusterBootstrap bootstrap = checkOrCreateBootstrap(config, stored);
         boolean forceNow =
                 config.forceNewCluster() && bootstrap.mode() != ClusterBootstrap.Mode.FORCED;
         if (!forceNow) {
@@ -106,6 +106,9 @@ public record DataDirectory(
         if (config.forceNewCluster() && !forceNow) {
             LOG.log(Level.WARNING, FORCED_AGAIN_WARNING);
         }
+        boolean mayCreateStore =
+                config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION;
+        change(directory, () -> new StoreLink(directory).create(mayCreateStore));
         Opening recovery;
         try {
             MonitoredDisk disk =
@@ -134,7 +137,10 @@ public record DataDirectory(
         return switch (recovery) {
             case Opening.Refused(String reason) ->
                     throw new StartupException(
-                            "data directory " + directory + ": " + store.explainRefusal(reason));
+                            "data directory "
+                                    + directory
+                                    + ": "
+                                    + found.explainRefusal(store.explainRefusal(reason)));
             case Opening.Recovered storage -> {
                 completeOpen(store, bootstrap, storage);
                 storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
@@ -146,9 +152,7 @@ public record DataDirectory(
                 ClusterBootstrap current = updatedBootstrap(bootstrap, config, storage);
                 RestoredDirectoryCheck.warnings(current, config, storage)
                         .forEach(warning -> LOG.log(Level.WARNING, warning));
-                if (!current.equals(bootstrap) || !Files.exists(file)) {
-                    write(current, file);
-                }
+                rewriteDerivedFiles(directory, current, storage);
                 yield new DataDirectory(
                         current, storage, openPeers(directory), openBootGuard(directory, storage));
             }
@@ -157,8 +161,38 @@ public record DataDirectory(
 
     /** Whether {@code directory} holds a member. */
     public static boolean hasMember(Path directory) {
-        return Files.exists(directory.resolve(CLUSTER))
+        return Files.exists(directory.resolve(MEMBER).resolve(CLUSTER))
                 || Files.exists(directory.resolve(IDENTITY));
+    }
+
+    /** Releases up to 0.5.0 keep the marker only beside {@code member/}. */
+    public static boolean hasUnfinishedRestore(Path directory) {
+        return Files.exists(directory.resolve(MEMBER).resolve(RESTORING))
+                || Files.exists(directory.resolve(RESTORING));
+    }
+
+    /** Writes the small files that are outdated, missing or damaged. */
+    private static void rewriteDerivedFiles(
+            Path directory, ClusterBootstrap bootstrap, Opening.Recovered storage)
+            throws StartupException {
+        if (new DirectoryLayout(directory).isBootstrapDamaged()) {
+            LOG.log(
+                    Level.WARNING,
+                    directory.resolve(MEMBER).resolve(CLUSTER) + " is damaged; writing it again");
+        }
+        try {
+            change(
+                    directory,
+                    () -> {
+                        // First, because a member/ that has its own record disowns unmarked files.
+                        DirectoryLayout.mark(directory, storage.identity());
+                        CorruptAlarmFile alarm = new CorruptAlarmFile(directory);
+                        alarm.write(alarm.read());
+                        bootstrap.write(directory);
+                    });
+        } catch (StartupException failed) {
+            throw unlock(storage, failed);
+        }
     }
 
     /** Scales the WAL's queue and cache down to the heap. */
@@ -232,10 +266,10 @@ public record DataDirectory(
     }
 
     /** Opens the file of peer incarnations in {@code directory}. */
-    public static IncarnationFile openPeers(Path directory) throws StartupException {
+    private static IncarnationFile openPeers(Path directory) throws StartupException {
         Path file = directory.resolve(PEERS);
         try {
-            return IncarnationFile.open(file);
+            return IncarnationFile.openOrReset(file);
         } catch (IOException damaged) {
             throw new StartupException(file + " cannot be read", damaged);
         }
@@ -289,15 +323,14 @@ public record DataDirectory(
     }
 
     /**
-     * Reads or creates the bootstrap record. It is durable on return, unless the directory is from
+     * Checks or creates the bootstrap record. It is durable on return, unless the directory is from
      * a version without the file {@code cluster}.
      */
-    private static ClusterBootstrap loadOrCreateBootstrap(ServerConfig config, Path file)
-            throws StartupException {
-        if (Files.exists(file)) {
-            ClusterBootstrap bootstrap = ClusterBootstrap.read(file);
-            checkMatchesFlags(bootstrap, config);
-            return bootstrap;
+    private static ClusterBootstrap checkOrCreateBootstrap(
+            ServerConfig config, @Nullable ClusterBootstrap stored) throws StartupException {
+        if (stored != null) {
+            checkMatchesFlags(stored, config);
+            return stored;
         }
         if (Files.exists(config.dataDir().resolve(IDENTITY))) {
             return ClusterBootstrap.ofInitialMember(
@@ -307,16 +340,19 @@ public record DataDirectory(
                 config.existing()
                         ? ClusterBootstrap.join(config)
                         : ClusterBootstrap.ofInitialMember(config);
-        write(bootstrap, file);
+        change(config.dataDir(), () -> bootstrap.write(config.dataDir()));
         return bootstrap;
     }
 
-    private static void write(ClusterBootstrap bootstrap, Path file) throws StartupException {
-        Path directory = file.toAbsolutePath().resolveSibling("");
+    private interface FileChange {
+        void run() throws IOException, StartupException;
+    }
+
+    private static void change(Path directory, FileChange change) throws StartupException {
         try {
-            FileDisk.create(directory);
-            bootstrap.write(file);
-            DurableText.force(directory.resolveSibling(""));
+            change.run();
+        } catch (Disk.InUse running) {
+            throw new StartupException("data directory " + directory + ": " + running.getMessage());
         } catch (IOException failed) {
             throw new StartupException("data directory " + directory + " cannot be used", failed);
         }

@@ -4,6 +4,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.server.backup.BackupFile;
 import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
@@ -49,10 +50,15 @@ public final class ForeignDataCheck {
             etcd = hasOwnData && !Files.isReadable(walDir) ? null : describeWalDir(walDir);
         }
         if (hasOwnData) {
+            refuseCopiedDatabase(flags, dataDir);
             if (etcd != null) {
                 warnings.add(etcd + "; this member serves its own data and ignores those files");
             }
             return;
+        }
+        Path database = member.resolve("snap").resolve("db");
+        if (isBackup(database) && Files.notExists(member.resolve("wal"))) {
+            throw new StartupException(MigrationAdvice.ofCopiedBackup(flags, dataDir, database));
         }
         if (etcd != null) {
             Path target = etcdInDataDir ? MigrationAdvice.beside(dataDir) : dataDir;
@@ -68,6 +74,39 @@ public final class ForeignDataCheck {
             warnings.add(
                     "%s looks like etcd's default data directory; this member starts empty in %s"
                             .formatted(etcdDefault, dataDir));
+        }
+    }
+
+    /**
+     * Some runbooks restore by copying a backup to {@code member/snap/db}. A member that ignored it
+     * would serve its old data as if it were restored.
+     */
+    private static void refuseCopiedDatabase(Flags flags, Path dataDir) throws StartupException {
+        Path member = dataDir.resolve(DataDirectory.MEMBER);
+        Path snap = member.resolve("snap");
+        Path database = snap.resolve("db");
+        long copiedMillis =
+                Math.max(snap.toFile().lastModified(), database.toFile().lastModified());
+        if (Files.isRegularFile(database)
+                && copiedMillis > member.resolve(IDENTITY).toFile().lastModified()) {
+            throw new StartupException(
+                    MigrationAdvice.ofCopiedBackup(flags, dataDir, database)
+                            + ". To keep this member's data instead, move "
+                            + snap
+                            + " away");
+        }
+    }
+
+    /**
+     * Unlike etcd's own database, a backup in its format ends with a SHA-256 after the last page.
+     */
+    private static boolean isBackup(Path file) {
+        try {
+            return Files.isRegularFile(file)
+                    && (BackupFile.hasMagicNumber(file)
+                            || (BboltReader.isBbolt(file) && Files.size(file) % 512 == 32));
+        } catch (IOException _) {
+            return false;
         }
     }
 
@@ -101,7 +140,8 @@ public final class ForeignDataCheck {
     private static boolean hasOwnData(Path directory) {
         Path member = directory.resolve(DataDirectory.MEMBER);
         return Files.exists(member.resolve(IDENTITY))
-                && (Files.exists(directory.resolve(DataDirectory.CLUSTER))
+                && (Files.exists(member.resolve(DataDirectory.CLUSTER))
+                        || Files.exists(directory.resolve(DataDirectory.CLUSTER))
                         || !isEmbedderJournal(member));
     }
 
@@ -119,6 +159,12 @@ public final class ForeignDataCheck {
             throw new StartupException(
                     "%s is a subdirectory of a data directory; give the data directory itself, %s"
                             .formatted(directory, parent(directory)));
+        }
+        if (Files.exists(directory.resolve(IDENTITY))
+                && Files.exists(directory.resolve(DataDirectory.CLUSTER))) {
+            throw new StartupException(
+                    "%s holds the contents of a member/ folder; rename it to DIR/member, and give DIR as the data directory"
+                            .formatted(directory));
         }
     }
 

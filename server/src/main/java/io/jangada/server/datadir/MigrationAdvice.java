@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.server.config.Flags;
+import io.jangada.server.config.StartupException;
 import io.jangada.server.etcdfile.EtcdMembers;
 
 import org.jspecify.annotations.Nullable;
@@ -44,15 +45,7 @@ final class MigrationAdvice {
                             .map(member -> entries(member.getKey(), member.getValue()))
                             .collect(Collectors.joining(","));
         }
-        List<String> options = new ArrayList<>(List.of("--data-dir", target.toString()));
-        options.addAll(List.of("--name", name, "--initial-cluster", cluster));
-        options.addAll(List.of("--initial-advertise-peer-urls", peerUrls));
-        if (flags.isSet("initial-cluster-token")) {
-            options.add("--initial-cluster-token");
-            options.add(flags.text("initial-cluster-token", ""));
-        }
-        String restore =
-                options.stream().map(MigrationAdvice::quote).collect(Collectors.joining(" "));
+        String restore = restoreOptions(flags, target, name, cluster, peerUrls);
         String steps =
                 database != null && ownUrls != null && members.size() == 1
                         ? fromDatabase(database, restore)
@@ -62,6 +55,34 @@ final class MigrationAdvice {
                         steps,
                         quote(target.toString()),
                         flags.isSet("wal-dir") ? " and without --wal-dir" : "");
+    }
+
+    /** Returns the advice for a backup that was copied to etcd's {@code member/snap/db}. */
+    static String ofCopiedBackup(Flags flags, Path dataDir, Path backup) throws StartupException {
+        String name = flags.text("name", "default");
+        String peerUrls = flags.text("initial-advertise-peer-urls", DEFAULT_PEER_URL);
+        String alone = entries(name, List.of(peerUrls.split(",")));
+        boolean forced = flags.isEnabled("force-new-cluster");
+        String cluster = forced ? alone : flags.text("initial-cluster", alone);
+        Path target = beside(dataDir);
+        return "%s is not read at a start. To restore it, run `jangada snapshot restore %s --skip-hash-check %s`, do likewise on any other member that the command lists, and start this server with --data-dir %s"
+                .formatted(
+                        backup,
+                        quote(backup.toString()),
+                        restoreOptions(flags, target, name, cluster, peerUrls),
+                        quote(target.toString()));
+    }
+
+    private static String restoreOptions(
+            Flags flags, Path target, String name, String cluster, String peerUrls) {
+        List<String> options = new ArrayList<>(List.of("--data-dir", target.toString()));
+        options.addAll(List.of("--name", name, "--initial-cluster", cluster));
+        options.addAll(List.of("--initial-advertise-peer-urls", peerUrls));
+        if (flags.isSet("initial-cluster-token")) {
+            options.add("--initial-cluster-token");
+            options.add(flags.text("initial-cluster-token", ""));
+        }
+        return options.stream().map(MigrationAdvice::quote).collect(Collectors.joining(" "));
     }
 
     private static String fromDatabase(Path database, String options) {

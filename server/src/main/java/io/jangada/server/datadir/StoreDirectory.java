@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The subdirectory {@code store} of a data directory, and the database in it. It opens the engine
@@ -110,10 +111,12 @@ public final class StoreDirectory implements AutoCloseable {
      * engine, or was restored for one. Opens nothing.
      */
     public static boolean isOnDisk(Path dataDir) {
-        Path store = dataDir.resolve(DataDirectory.STORE);
         try {
-            return RocksDbDirectory.hasActiveEngine(store)
-                    || Files.exists(dataDir.resolve(DataDirectory.RESTORED_FOR_ENGINE));
+            return Stream.of(dataDir.resolve(DataDirectory.MEMBER), dataDir)
+                    .anyMatch(folder ->
+                            RocksDbDirectory.hasActiveEngine(folder.resolve(DataDirectory.STORE))
+                                    || Files.exists(
+                                            folder.resolve(DataDirectory.RESTORED_FOR_ENGINE)));
         } catch (EngineException _) {
             return true; // Opening the directory reports the error.
         }

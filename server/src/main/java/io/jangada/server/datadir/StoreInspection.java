@@ -84,7 +84,7 @@ public record StoreInspection(
     }
 
     private static Path path(Path dataDir) {
-        return dataDir.resolve(DataDirectory.STORE);
+        return new DirectoryLayout(dataDir).findStore();
     }
 
     /** The position that a start would find. */

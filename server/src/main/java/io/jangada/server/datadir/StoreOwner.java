@@ -1,8 +1,12 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.EngineInspection;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;
@@ -21,6 +25,28 @@ final class StoreOwner {
     private static final int BYTES = 3 * Long.BYTES;
 
     private StoreOwner() {}
+
+    /** Whose a store is. It is unknown for one that is empty or cannot be opened. */
+    enum Ownership {
+        OWN,
+        FOREIGN,
+        UNKNOWN
+    }
+
+    /** Reads the owner of the closed store at {@code path}, and changes no file. */
+    static Ownership inspect(Path path, Identity identity) {
+        try (var directory = RocksDbDirectory.readOnly(path, RocksDbDirectory.MEMORY_BYTES_MIN)) {
+            StorageEngine engine = directory.open();
+            Bytes record =
+                    engine == null ? null : new EngineInspection(engine).records().get(RECORD);
+            check(path, record, identity);
+            return record == null ? Ownership.UNKNOWN : Ownership.OWN;
+        } catch (StartupException _) {
+            return Ownership.FOREIGN;
+        } catch (EngineException _) {
+            return Ownership.UNKNOWN;
+        }
+    }
 
     static Bytes encode(Identity identity) {
         return Bytes.owned(
@@ -52,7 +78,7 @@ final class StoreOwner {
             owner = "another data directory of member " + member;
         }
         throw new StartupException(
-                "the store in %s belongs to %s; put this member's own store back, or move that one away"
+                "the store in %s belongs to %s; if one member/ was copied over another, delete the whole folder and copy it again; otherwise put this member's own store back, or move that one away"
                         .formatted(store, owner));
     }
 }

@@ -13,7 +13,6 @@ import io.jangada.transport.Addresses;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,12 +88,11 @@ final class ForceNewClusterTest {
      */
     @Test
     void rewritesStaleClusterFileWithAndWithoutTheFlag() throws Exception {
-        open();
-        byte[] old = Files.readAllBytes(cluster());
+        ClusterBootstrap old = open().bootstrap();
         ClusterBootstrap forced = open(FORCE).bootstrap();
-        Files.write(cluster(), old);
+        old.write(folder.resolve("data"));
         assertThat(open().bootstrap()).isEqualTo(forced);
-        Files.write(cluster(), old);
+        old.write(folder.resolve("data"));
         DataDirectory again = open(FORCE);
         assertThat(again.bootstrap()).isEqualTo(forced);
         assertThat(again.storage().log().last()).isEqualTo(1);
