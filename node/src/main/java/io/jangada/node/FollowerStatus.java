@@ -1,18 +1,25 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.driver.FollowerTracker;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
+
+import java.util.OptionalLong;
 
 /** The leader's view of one other member at one moment; see {@link Node#followers}. Immutable. */
 public final class FollowerStatus {
     private final PeerStatus peer;
     private final long lag;
     private final boolean voter;
+    private final long appliedIndex;
+    private final long commitIndex;
 
-    FollowerStatus(PeerStatus peer, long lastLogIndex, boolean voter) {
-        this.peer = peer;
-        this.lag = lastLogIndex - peer.matchIndex();
-        this.voter = voter;
+    FollowerStatus(FollowerTracker.Follower follower, FollowerTracker.View view) {
+        this.peer = follower.log();
+        this.lag = view.lastLogIndex() - peer.matchIndex();
+        this.voter = view.members().isVoter(peer.peer());
+        this.appliedIndex = follower.appliedIndex();
+        this.commitIndex = view.commitIndex();
     }
 
     /** Returns the follower's member id. */
@@ -31,6 +38,22 @@ public final class FollowerStatus {
     /** Returns the number of entries in the leader's log after {@link #matchIndex}. */
     public long lag() {
         return lag;
+    }
+
+    /**
+     * Returns the index that the follower last reported as applied. The leader asks once per
+     * heartbeat interval while the follower has entries to apply. It is empty until the follower
+     * has reported on its current connection, and for one that runs release 0.5.0 or older.
+     */
+    public OptionalLong appliedIndex() {
+        return appliedIndex < 0 ? OptionalLong.empty() : OptionalLong.of(appliedIndex);
+    }
+
+    /** Returns the number of committed entries after {@link #appliedIndex}, if that is known. */
+    public OptionalLong appliedLag() {
+        return appliedIndex < 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(0, commitIndex - appliedIndex));
     }
 
     /**

@@ -17,6 +17,7 @@ import io.jangada.node.internal.driver.LogRebase;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.SlowDiskDetector;
 import io.jangada.node.internal.driver.StartupGate;
+import io.jangada.node.internal.progress.ApplyMonitor;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposals;
@@ -578,11 +579,7 @@ public final class Member<R> {
             return List.of();
         }
         FollowerTracker.View view = driver.followers().view();
-        return view.peers().stream()
-                .map(peer ->
-                        new FollowerStatus(
-                                peer, view.lastLogIndex(), view.members().isVoter(peer.peer())))
-                .toList();
+        return view.peers().stream().map(peer -> new FollowerStatus(peer, view)).toList();
     }
 
     /** See {@link Node#addListener}. */
@@ -726,7 +723,10 @@ public final class Member<R> {
         return new Part() {
             @Override
             public boolean turn() {
-                return applyAndQuery();
+                driver.applyMonitor().onTurnStarted();
+                boolean worked = applyAndQuery();
+                driver.applyMonitor().onTurnEnded();
+                return worked;
             }
 
             @Override
@@ -821,6 +821,10 @@ public final class Member<R> {
     /** See {@link FlightRecorder#paced}. */
     Part pacedFlightRecorder(Runnable wake) {
         return flightRecorder.paced(wake);
+    }
+
+    void setStallListener(ApplyMonitor.Listener listener) {
+        driver.applyMonitor().setListener(listener);
     }
 
     boolean isFlightRecorderDisabled() {

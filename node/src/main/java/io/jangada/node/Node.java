@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.log.ApplyStallLogger;
 import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
@@ -279,6 +280,9 @@ public final class Node<R> implements AutoCloseable {
         threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
         threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
         threads.start("apply", member.applier(), apply, IDLE_NANOS);
+        member.setStallListener(
+                new ApplyStallLogger(
+                        config.self(), new MemberNames(names), threads.stackOf("apply"), log));
         threads.start("snapshot", member.snapshotWorker(), snapshot, IDLE_NANOS);
         // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one

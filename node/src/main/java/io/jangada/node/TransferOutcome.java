@@ -10,7 +10,9 @@ public sealed interface TransferOutcome {
 
     /**
      * The transfer did not start. This member is not the leader, a transfer is already in progress,
-     * the target is not another voter, or no target was given and no other voter responds.
+     * the target is not another voter, or no target was given and no other voter responds. The
+     * reason is {@link Refusal#NOT_CAUGHT_UP} if the target did not apply the committed entries
+     * within an election timeout.
      */
     record Refused(Refusal why) implements TransferOutcome {}
 

@@ -367,6 +367,7 @@ class MemberTest {
 
     @Test
     void leaderReadTimesOutWhenApplyStalls() {
+        world.loseTransfers = true; // Otherwise it hands over, and fails the read as a follower.
         assertThat(readWithoutApplying(world.leader(), world.follower()))
                 .isEqualTo(Reason.TIMED_OUT);
     }

@@ -100,10 +100,18 @@ class NodeListenerTest {
     /** Makes a follower the leader while it has a committed command that it cannot apply. */
     private VirtualMember electWithUnappliedCommand() {
         VirtualMember next = world.follower();
+        VirtualMember old = world.leader();
         next.applying = false;
-        world.await(world.leader().add(7));
-        world.await(world.leader().member.transferLeadership(next.id));
-        world.run(500 * MS);
+        // Such a member wins only if no other has the whole log.
+        world.all().stream()
+                .filter(one -> one != old && one != next)
+                .forEach(one -> world.partitioned.add(one.id));
+        world.await(old.add(7));
+        world.partitioned.clear();
+        world.partitioned.add(old.id);
+        world.loseTransfers = true;
+        world.until(next::isLeader);
+        world.run(100 * MS);
         assertThat(next.isLeader()).isTrue();
         return next;
     }

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.progress.ProgressCodec;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -105,7 +106,7 @@ public final class VirtualCluster {
                             new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
                             Member.Instruments.NONE,
                             versions.getOrDefault(id, VersionSupport.DEFAULT),
-                            true);
+                            !older.contains(id));
             if (!versions.isEmpty()) {
                 running.values().forEach(this::exchangeVersions);
             }
@@ -205,7 +206,9 @@ public final class VirtualCluster {
         public boolean send(ServerId to, Frame frame) {
             if (partitioned.contains(self)
                     || partitioned.contains(to)
-                    || lost.test(frame.message())) {
+                    || (ProgressCodec.decode(frame.message(), frame.payloads()) == null
+                            ? lost.test(frame.message())
+                            : loseProgress)) {
                 return true;
             }
             if (frame.message() instanceof Message.TimeoutNow && loseTransfers) {
@@ -332,7 +335,13 @@ public final class VirtualCluster {
     /** If set, responses to forwarded membership changes are dropped. */
     boolean loseChangeResponses;
 
-    /** The messages to drop. */
+    /** If set, requests for the applied index and their responses are dropped. */
+    boolean loseProgress;
+
+    /** The members that decide by the log alone from their next start, as older releases do. */
+    final TreeSet<ServerId> older = new TreeSet<>();
+
+    /** The other messages to drop. */
     Predicate<Message> lost = _ -> false;
 
     /** If set, a member of a durable cluster that starts forces a new cluster. */

@@ -33,6 +33,9 @@ final class MembershipRules {
         if (state.role instanceof Leader leader) {
             refusal = checkChange(leader, expected, next);
             if (refusal == null) {
+                if (!Collections.disjoint(expected.joining(), next.voters())) {
+                    state.probes.hit("learner-promoted");
+                }
                 leader.pendingChange = new Leader.PendingChange(ticket, next);
                 replication.appendConfiguration(leader, state.members.stepToward(next));
             }
@@ -97,7 +100,9 @@ final class MembershipRules {
         }
         if (!state.members.isVoter(state.self)) {
             stepDown(leader);
-        } else if (!state.members.joining().isEmpty() && state.transfer == null) {
+        } else if (!state.driverPromotes
+                && !state.members.joining().isEmpty()
+                && state.transfer == null) {
             promoteCaughtUpLearner(leader);
         }
     }

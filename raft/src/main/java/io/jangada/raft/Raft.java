@@ -71,6 +71,15 @@ public final class Raft {
     }
 
     /**
+     * Leaves the promotion of {@linkplain Members#joining joining learners} to the driver, which
+     * requests it with {@link Input.ChangeMembers}. The core knows only a learner's log, while a
+     * driver can also wait for its state machine. Call it before the first step.
+     */
+    public void disableAutomaticPromotion() {
+        state.driverPromotes = true;
+    }
+
+    /**
      * Processes one input and returns the resulting outputs, which the driver must carry out in
      * order. It never blocks.
      *

@@ -19,6 +19,7 @@ final class RaftState {
     // The bits of the encoded flags.
     private static final int HEARD_FROM_LEADER = 1;
     private static final int SHORTCUTS = 2;
+    private static final int DRIVER_PROMOTES = 4;
 
     final ServerId self;
     final Settings settings;
@@ -63,6 +64,9 @@ final class RaftState {
      * recording is replayed under the rules that produced it.
      */
     boolean shortcuts;
+
+    /** See {@link Raft#disableAutomaticPromotion}. It is encoded for the same reason. */
+    boolean driverPromotes;
 
     /**
      * The leadership transfer in progress, if any. It outlives the leader role until a new leader
@@ -424,7 +428,10 @@ final class RaftState {
         role.encode(to);
         to.writeVarint(commitIndex);
         to.writeVarint(lastApplied);
-        to.writeByte((heardFromLeader ? HEARD_FROM_LEADER : 0) | (shortcuts ? SHORTCUTS : 0));
+        to.writeByte(
+                (heardFromLeader ? HEARD_FROM_LEADER : 0)
+                        | (shortcuts ? SHORTCUTS : 0)
+                        | (driverPromotes ? DRIVER_PROMOTES : 0));
         to.writeOptionalServerId(transfer == null ? null : transfer.target());
         to.writeVarint(transfer == null ? 0 : transfer.ticket());
         to.writeVarint(heldMessages.size());
@@ -454,9 +461,11 @@ final class RaftState {
         state.lastApplied = from.readNonNegative();
         int flags = from.readByte();
         CodecReader.require(
-                (flags & ~(HEARD_FROM_LEADER | SHORTCUTS)) == 0, "the state has unknown flags");
+                (flags & ~(HEARD_FROM_LEADER | SHORTCUTS | DRIVER_PROMOTES)) == 0,
+                "the state has unknown flags");
         state.heardFromLeader = (flags & HEARD_FROM_LEADER) != 0;
         state.shortcuts = (flags & SHORTCUTS) != 0;
+        state.driverPromotes = (flags & DRIVER_PROMOTES) != 0;
         ServerId target = from.readOptionalServerId();
         long ticket = from.readVarint();
         state.transfer = target == null ? null : new PendingTransfer(ticket, target);

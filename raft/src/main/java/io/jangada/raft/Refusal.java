@@ -31,6 +31,9 @@ public enum Refusal {
      * cluster version 2 on one for which its transport has no address.
      */
     BAD_CONFIGURATION,
-    /** A new voter must first be added as a learner and catch up (Raft thesis §4.2.1). */
+    /**
+     * A new voter must first be added as a learner and catch up (Raft thesis §4.2.1). A member also
+     * gives this reason if that learner, or the target of a transfer, is behind in applying.
+     */
     NOT_CAUGHT_UP,
 }

@@ -28,7 +28,17 @@ public final class RepairFrames {
     public static boolean isRepair(Frame frame) {
         return frame.message() instanceof Message.SnapshotChunk chunk
                 && chunk.lastIncludedIndex() == 0
+                && !isProgress(frame)
                 && frame.payloads().size() == 1;
+    }
+
+    /**
+     * A response about a follower's applied index also has index 0, but names the leader's term.
+     */
+    public static boolean isProgress(Frame frame) {
+        return frame.message() instanceof Message.SnapshotChunk chunk
+                && chunk.lastIncludedIndex() == 0
+                && chunk.lastIncludedTerm() > 0;
     }
 
     /** Whether the sender asks for a snapshot to repair its state. */

@@ -132,7 +132,7 @@ final class ClusterVersionCheck {
 
     /** Until a raise is proposed, members send only what the old release reads. */
     void onSend(SimHost<?> from, ServerId to, Frame frame) {
-        if (isRaiseProposed() || frame.payloads().isEmpty()) {
+        if (isRaiseProposed() || frame.payloads().isEmpty() || RepairFrames.isProgress(frame)) {
             return;
         }
         if (RepairFrames.isRepair(frame)) {

@@ -182,7 +182,8 @@ final class DurabilityCheck {
     void onReceive(Frame frame) {
         followerNeedsSnapshot |= RepairFrames.isSnapshotRequest(frame);
         chunkReceived |=
-                frame.message() instanceof Message.SnapshotChunk && !RepairFrames.isRepair(frame);
+                frame.message() instanceof Message.SnapshotChunk chunk
+                        && chunk.lastIncludedIndex() > 0;
     }
 
     /**

@@ -128,6 +128,7 @@ final class SnapshotTransferFault {
     void onSend(ServerId to, Frame frame) {
         if (!ended
                 && frame.message() instanceof Message.FetchSnapshot fetch
+                && fetch.lastIncludedIndex() > 0
                 && fetch.offset() >= 0) {
             unnoticed &= !requestCounts.containsKey(fetch.offset());
             requestCounts.merge(fetch.offset(), 1, Integer::sum);
@@ -150,6 +151,7 @@ final class SnapshotTransferFault {
         if (injected
                 || interrupt.how() != Trouble.How.DAMAGE_ON_THE_WAY
                 || !(frame.message() instanceof Message.SnapshotChunk chunk)
+                || chunk.lastIncludedIndex() == 0
                 || chunk.offset() < 0
                 || frame.payloads().isEmpty()
                 || ++chunksReceived < interrupt.chunks()) {

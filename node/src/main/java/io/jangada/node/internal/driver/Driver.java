@@ -18,6 +18,8 @@ import io.jangada.node.internal.apply.MachineMismatchException;
 import io.jangada.node.internal.apply.NodeCommand;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.progress.ApplyMonitor;
+import io.jangada.node.internal.progress.PromotionGate;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The event loop around the Raft core: drains the inbox, steps the core with each event, and
@@ -73,6 +76,10 @@ public final class Driver<R> implements Part {
     private final Applier<R> applier;
     private final Stop stop;
     private final LeadershipTransfers transfers;
+    private final HandOverPolicy handOvers;
+    private final ProgressCoordinator progress;
+    private final PromotionGate promotions;
+    private final boolean forced;
     private final ForwardTimeout forwardTimeout;
     private final LagDetector lagDetector;
     private final LocalStateLoader localState;
@@ -104,6 +111,7 @@ public final class Driver<R> implements Part {
     private long turnNanos;
 
     private long lastTickNanos;
+    private boolean soleVoterChecked;
     private @Nullable ServerId leader;
     private volatile boolean stopped;
     private volatile Status status;
@@ -151,7 +159,6 @@ public final class Driver<R> implements Part {
         snapshots.start(dependencies.snapshot(), raft.status().commitIndex());
         this.readDispatcher =
                 new ReadDispatcher(dependencies.reads(), dependencies.applier()::read, config);
-        this.transfers = new LeadershipTransfers(config.priority());
         this.slowDisk = dependencies.slowDisk();
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.lagDetector = new LagDetector(config.core().electionTimeoutMin());
@@ -214,13 +221,21 @@ public final class Driver<R> implements Part {
                                 this::step,
                                 this::stepRepair),
                         config.core().electionTimeoutMin());
-        planRebase(dependencies.forced());
+        this.progress =
+                new ProgressCoordinator(dependencies, sender, repairs::isBlocked, lastTickNanos);
+        this.transfers = new LeadershipTransfers(config, raft, progress.reports(), this::transfer);
+        this.handOvers = new HandOverPolicy(config, raft, transfers);
+        this.promotions =
+                new PromotionGate(
+                        raft, progress.reports(), this::stepChange, this::refusePromotion);
+        this.forced = dependencies.forced();
+        planRebase();
         this.status = raft.status();
         this.members = raft.members();
         membership.update(raft, status.commitIndex(), clock.now());
     }
 
-    private void planRebase(boolean forced) {
+    private void planRebase() {
         try {
             if (readmission.mayVote()) { // Otherwise its log may end in an outdated configuration.
                 snapshots.planRebase(raft, forced);
@@ -235,7 +250,8 @@ public final class Driver<R> implements Part {
      * The driver's collaborators and initial state.
      *
      * @param forced see {@link LogRebase#endsWithForcedConfiguration}
-     * @param shortcuts whether to replace a failed leader early; see {@link LeaderFailureDetector}
+     * @param shortcuts whether to replace a failed leader early; see {@link LeaderFailureDetector}.
+     *     It also enables the {@link ProgressCoordinator} and the {@link SoleVoterRule}
      */
     public record Dependencies<R>(
             Config config,
@@ -299,6 +315,7 @@ public final class Driver<R> implements Part {
     public long patience(long defaultNanos) {
         long now = clock.now();
         long next = Math.min(untilElection(now), batcher.nanosUntilDue(now));
+        next = Math.min(next, progress.nanosUntilDue());
         return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
     }
 
@@ -318,6 +335,7 @@ public final class Driver<R> implements Part {
             failStop(String.valueOf(unwritten.getMessage()), unwritten.getCause());
             return false;
         }
+        progress.releaseTimeoutNow(clock, inbox);
         List<DriverInbox.Event> events = inbox.drain();
         // Read the clock after draining. Otherwise a message could be dated before it was sent, and
         // a member that paused in between could elect a new leader during the old leader's lease.
@@ -351,6 +369,7 @@ public final class Driver<R> implements Part {
                             && !isDiskFull()
                             && !repairs.isBlocked();
             failureDetector.poll(now, mayCampaign, this::step);
+            campaignIfSoleVoter();
         }
         if (ticked
                 && forwardTimeout.checkExpired(
@@ -369,6 +388,7 @@ public final class Driver<R> implements Part {
             proposalLimit.observeApplier(now, committedIndex(), applier.lastApplied());
             proposals.updateLimit(now, proposalLimit);
             reviewLeadership(now);
+            reviewPromotions(now);
             expireSessions(now);
             snapshots.tick(now, raft, this::step);
             if (lagDetector.update(now, raft.status(), raft.durableTerm())) {
@@ -386,6 +406,15 @@ public final class Driver<R> implements Part {
             finishTurn(now, ticked);
         }
         return worked;
+    }
+
+    private void campaignIfSoleVoter() {
+        if (!soleVoterChecked
+                && progress.isEnabled()
+                && SoleVoterRule.mayCampaignAtOnce(raft, forced)) {
+            step(new Input.ElectionElapsed());
+        }
+        soleVoterChecked = true;
     }
 
     private boolean propose(long now) {
@@ -432,6 +461,24 @@ public final class Driver<R> implements Part {
         return raft.status().lastLogIndex() > before;
     }
 
+    private void reviewPromotions(long now) {
+        promotions.update(now);
+        Members next = progress.isEnabled() ? promotions.nextPromotion() : null;
+        if (next != null) {
+            handle(
+                    new DriverInbox.ChangeRequested(
+                            raft.members(), next, new CompletableFuture<>()));
+        }
+    }
+
+    private void submitChange(Input.ChangeMembers change) {
+        promotions.submit(change, turnNanos);
+    }
+
+    private void refusePromotion(long ticket) {
+        membershipChanges.onRejected(ticket, Refusal.NOT_CAUGHT_UP, raft.durableTerm());
+    }
+
     /** Steps the core, unless the input is a membership change that adds an unusable member. */
     private void stepChange(Input input) {
         if (input instanceof Input.ChangeMembers(var ticket, var expected, var next)
@@ -472,13 +519,13 @@ public final class Driver<R> implements Part {
         slowDisk.update(now, journal.writeInFlightNanos(now), raft.status());
         boolean damaged = repairs.shouldHandOver(now) || snapshots.shouldHandOver(now);
         boolean diskHealthy = !diskFull && !damaged && !slowDisk.isSlow();
-        transfers.transferIfDiskBad(
-                diskFull || damaged || slowDisk.shouldTransfer(),
-                diskHealthy,
-                now,
-                raft,
-                this::transfer);
-        transfers.transferToHigherPriority(now, raft, this::transfer);
+        List<ServerId> successors = progress.tick(now);
+        if (diskFull || damaged || slowDisk.shouldTransfer()) {
+            successors = LeadershipTransfers.respondingVoters(raft);
+        }
+        transfers.update(now);
+        handOvers.transferIfUnfit(successors, diskHealthy && !progress.monitor().isBehind(), now);
+        handOvers.transferToHigherPriority(now);
         if (repairs.checkLeadershipFutile(isLeader(), now) || slowDisk.shouldStepDown()) {
             // The core treats this like a lost quorum: it steps down so that another member can
             // lead.
@@ -506,6 +553,7 @@ public final class Driver<R> implements Part {
                     failureDetector.onConnectionClosed(peer, members, turnNanos);
                 }
                 versionRaiser.onConnectionChanged(peer);
+                progress.reports().onConnectionChanged(peer);
                 sender.discardQueued(peer);
                 step(new Input.Lost(peer), List.of());
             }
@@ -513,6 +561,7 @@ public final class Driver<R> implements Part {
                 versions.onAdvertised(peer, support, members);
                 repairs.onConnected(peer, turnNanos);
                 failureDetector.onConnectionAccepted(peer);
+                progress.reports().onConnectionChanged(peer);
                 versionRaiser.onConnectionChanged(peer);
             }
             case DriverInbox.RemovalReported(var by) -> membership.onRemovalReported(by);
@@ -558,9 +607,8 @@ public final class Driver<R> implements Part {
                             isLeader(),
                             leader,
                             raft.durableTerm(),
-                            this::stepChange);
-            case DriverInbox.TransferRequested transfer ->
-                    transfers.start(transfer, raft, this::transfer);
+                            this::submitChange);
+            case DriverInbox.TransferRequested transfer -> transfers.request(transfer, turnNanos);
             case DriverInbox.TurnRequested() -> {}
             case DriverInbox.FatalError(var what, var cause) -> failStop(what, cause);
         }
@@ -570,6 +618,11 @@ public final class Driver<R> implements Part {
         Frame frame = received.frame();
         if (!readmission.allows(frame.message())
                 || failureDetector.shouldDrop(frame.message(), turnNanos)) {
+            return;
+        }
+        if (progress.tryHandle(received.from(), frame.message(), frame.payloads())) {
+            transfers.update(turnNanos);
+            promotions.update(turnNanos);
             return;
         }
         if (readmission.revealsLostEntries(received.from(), frame.message())) {
@@ -597,7 +650,7 @@ public final class Driver<R> implements Part {
                 || repairs.tryHandle(from, message, payloads, turnNanos)
                 || snapshots.tryHandle(from, message, payloads, raft, lastTickNanos)
                 || membershipChanges.tryHandle(
-                        from, message, clock.now(), isLeader(), this::stepChange)) {
+                        from, message, clock.now(), isLeader(), this::submitChange)) {
             return false;
         }
         return switch (message) {
@@ -611,7 +664,10 @@ public final class Driver<R> implements Part {
             }
             // A leader needs disk space for its first entry; without it, it could not even serve
             // reads.
-            case Message.TimeoutNow ignored -> !isDiskFull() && !repairs.isBlocked();
+            case Message.TimeoutNow timeoutNow ->
+                    !isDiskFull()
+                            && !repairs.isBlocked()
+                            && progress.admitTimeoutNow(from, timeoutNow, turnNanos);
             default -> true;
         };
     }
@@ -763,7 +819,7 @@ public final class Driver<R> implements Part {
                 }
             }
             default -> {
-                if (readmission.allows(message)) {
+                if (readmission.allows(message) && progress.admitOutgoing(message, turnNanos)) {
                     failureDetector.onSent(to, message, turnNanos);
                     sender.send(to, leaseWaiver.addTo(message), List.of());
                 }
@@ -780,6 +836,7 @@ public final class Driver<R> implements Part {
         termStartIndex = raft.status().lastLogIndex();
         failureDetector.reset();
         latencies.onLeaderChanged();
+        progress.onLeaderChanged(newLeader);
         versionRaiser.onLeaderChanged();
         sessionExpirer.restartTimers();
         membership.onLeaderChanged(newLeader);
@@ -809,7 +866,7 @@ public final class Driver<R> implements Part {
         commitDispatcher.dispatch(next.durableIndex());
         membership.update(raft, next.commitIndex(), now);
         readmission.update(next);
-        followers.update(raft, next, ticked);
+        followers.update(raft, next, progress.reports(), ticked);
         status = next;
         versions.update(now, members, leader != null);
         snapshots.serveRequests(now, next);
@@ -877,6 +934,10 @@ public final class Driver<R> implements Part {
 
     public ListenerNotifier listeners() {
         return listeners;
+    }
+
+    public ApplyMonitor applyMonitor() {
+        return progress.monitor();
     }
 
     public FollowerTracker followers() {

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.internal.progress.FollowerReports;
 import io.jangada.raft.Members;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
@@ -14,16 +15,20 @@ import java.util.List;
  */
 public final class FollowerTracker {
     /** The core's state at one moment. There are no peers unless this member leads. */
-    public record View(long term, long lastLogIndex, Members members, List<PeerStatus> peers) {
-        static final View NONE = new View(0, 0, Members.NONE, List.of());
+    public record View(
+            long term, long lastLogIndex, long commitIndex, Members members, List<Follower> peers) {
+        static final View NONE = new View(0, 0, 0, Members.NONE, List.of());
     }
+
+    /** {@code appliedIndex} is -1 if the follower has reported none. */
+    public record Follower(PeerStatus log, long appliedIndex) {}
 
     private volatile View view = View.NONE;
 
     FollowerTracker() {}
 
     /** Called after each turn of the driver. */
-    void update(Raft raft, Status status, boolean ticked) {
+    void update(Raft raft, Status status, FollowerReports reports, boolean ticked) {
         View last = view;
         if (status.role() != Standing.LEADER) {
             if (last.term() != 0) {
@@ -36,8 +41,12 @@ public final class FollowerTracker {
                     new View(
                             status.currentTerm(),
                             status.lastLogIndex(),
+                            status.commitIndex(),
                             raft.members(),
-                            raft.peers());
+                            raft.peers().stream()
+                                    .map(peer ->
+                                            new Follower(peer, reports.appliedIndex(peer.peer())))
+                                    .toList());
         }
     }
 

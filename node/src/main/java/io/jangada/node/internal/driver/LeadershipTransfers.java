@@ -1,14 +1,16 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.Config;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
+import io.jangada.node.internal.progress.FollowerReports;
+import io.jangada.node.internal.progress.FollowerReports.Barrier;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +18,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /**
- * Starts and tracks leadership transfers (Raft thesis §3.10): those that a caller requests, those
- * away from a full or slow disk, and those to a member with a higher priority. Its tickets are
+ * Starts and tracks leadership transfers (Raft thesis §3.10). A transfer first waits, while writes
+ * continue, until a candidate has applied what was committed at the request. Its tickets are
  * negative. Owned by the driver.
  */
 final class LeadershipTransfers {
@@ -32,140 +31,154 @@ final class LeadershipTransfers {
         void transfer(long ticket, ServerId to);
     }
 
-    /** The shortest time between two automatic transfer attempts. */
-    private static final long BACKOFF_MIN_NANOS = 10_000_000_000L;
+    /** Is told when an offer has found its target. */
+    interface OfferListener {
+        void started(ServerId to, CompletableFuture<TransferOutcome> outcome);
+    }
 
-    private static final long BACKOFF_MAX_NANOS = 320_000_000_000L;
+    /**
+     * A transfer that has no target yet.
+     *
+     * @param candidates the most preferred first
+     * @param offer null if a caller has requested the transfer
+     */
+    private record Waiting(
+            List<ServerId> candidates,
+            Barrier barrier,
+            CompletableFuture<TransferOutcome> done,
+            @Nullable OfferListener offer) {}
 
-    /** How far a preferred member may lag. Writes wait while the target catches up. */
-    private static final long TARGET_LAG_ENTRIES_MAX = 1_000;
-
-    private final ToIntFunction<ServerId> priority;
+    private final Config config;
+    private final Raft raft;
+    private final FollowerReports reports;
+    private final TransferStarter starter;
     private final TreeMap<Long, CompletableFuture<TransferOutcome>> inProgress = new TreeMap<>();
+    private @Nullable Waiting waiting;
     private long lastTicket;
-    private long diskTransferAtNanos;
-    private long diskBackoffNanos;
 
-    /** The targets tried because of a bad disk since the last backoff. */
-    private final TreeSet<ServerId> triedTargets = new TreeSet<>();
-
-    /** The outcome of the latest of those attempts. */
-    private CompletableFuture<TransferOutcome> diskTransfer = new CompletableFuture<>();
-
-    /** When this member became leader, or last tried to transfer to a higher priority. */
-    private long priorityWaitStartNanos;
-
-    private long priorityBackoffNanos = BACKOFF_MIN_NANOS;
-    private boolean wasLeader;
-
-    LeadershipTransfers(ToIntFunction<ServerId> priority) {
-        this.priority = priority;
+    LeadershipTransfers(
+            Config config, Raft raft, FollowerReports reports, TransferStarter starter) {
+        this.config = config;
+        this.raft = raft;
+        this.reports = reports;
+        this.starter = starter;
     }
 
     /**
-     * Starts a requested transfer. Without a target, it picks the responsive voter with the longest
-     * log.
+     * Begins a requested transfer, in place of any offer that still waits. Without a target, it
+     * prefers the responsive voter with the longest log.
      */
-    void start(DriverInbox.TransferRequested transfer, Raft raft, TransferStarter starter) {
-        ServerId to = transfer.to() != null ? transfer.to() : mostUpToDate(eligiblePeers(raft));
-        if (to == null) {
-            Refusal why = isLeader(raft) ? Refusal.BAD_TRANSFEREE : Refusal.NOT_LEADER;
+    void request(DriverInbox.TransferRequested transfer, long now) {
+        ServerId to = transfer.to();
+        List<ServerId> candidates = byLog(to == null ? respondingVoters(raft) : List.of(to));
+        Refusal why = check(candidates);
+        if (why == null) {
+            await(candidates, transfer.done(), null, now);
+        } else {
             transfer.done().complete(new TransferOutcome.Refused(why));
-            return;
         }
-        start(to, transfer.done(), starter);
     }
 
-    private void start(
-            ServerId to, CompletableFuture<TransferOutcome> done, TransferStarter starter) {
-        long ticket = --lastTicket;
-        inProgress.put(ticket, done);
-        starter.transfer(ticket, to);
+    private @Nullable Refusal check(List<ServerId> candidates) {
+        if (!isLeader()) {
+            return Refusal.NOT_LEADER;
+        }
+        if (!inProgress.isEmpty() || (waiting != null && waiting.offer() == null)) {
+            return Refusal.TRANSFERRING;
+        }
+        return candidates.isEmpty() ? Refusal.BAD_TRANSFEREE : null;
+    }
+
+    /** Begins a transfer that lapses unnoticed if all of {@code candidates} are behind. */
+    void offer(List<ServerId> candidates, long now, OfferListener listener) {
+        if (!candidates.stream().allMatch(reports::isBehind)) {
+            await(candidates, new CompletableFuture<>(), listener, now);
+        }
+    }
+
+    private void await(
+            List<ServerId> candidates,
+            CompletableFuture<TransferOutcome> done,
+            @Nullable OfferListener offer,
+            long now) {
+        Barrier barrier = reports.raiseBarrier(raft.status().commitIndex(), now, raft.peers());
+        waiting = new Waiting(candidates, barrier, done, offer);
+        update(now);
     }
 
     /**
-     * Transfers leadership away while this member's disk is full or slow. The leader cannot know
-     * whose disk is better. A target whose disk is also full declines, and the next one is tried.
-     * When all were tried, or when leadership has come back, the leader backs off, twice as long
-     * each time, until its disk is healthy.
+     * Starts or fails the waiting transfer if its wait is over. Called at each tick and response.
      */
-    void transferIfDiskBad(
-            boolean diskBad, boolean diskHealthy, long now, Raft raft, TransferStarter starter) {
-        if (diskHealthy) {
-            diskBackoffNanos = 0;
-        }
-        if (!diskBad || !isLeader(raft) || !inProgress.isEmpty()) {
+    void update(long now) {
+        Waiting transfer = waiting;
+        if (transfer == null) {
             return;
         }
-        boolean newRound = diskBackoffNanos == 0 || now - diskTransferAtNanos >= diskBackoffNanos;
-        if (newRound) {
-            triedTargets.clear();
+        ServerId to = chooseTarget(transfer, now);
+        if (to != null) {
+            waiting = null;
+            if (transfer.offer() != null) {
+                transfer.offer().started(to, transfer.done());
+            }
+            inProgress.put(--lastTicket, transfer.done());
+            starter.transfer(lastTicket, to);
+        } else if (!isLeader() || reports.isExpired(transfer.barrier(), now)) {
+            waiting = null;
+            transfer.done().complete(failure(transfer));
         }
-        if (newRound || diskTransfer.getNow(null) instanceof TransferOutcome.Failed) {
-            ServerId to =
-                    mostUpToDate(
-                            eligiblePeers(raft)
-                                    .filter(peer -> !triedTargets.contains(peer.peer())));
-            if (to != null) {
-                triedTargets.add(to);
-                diskTransfer = new CompletableFuture<>();
-                start(to, diskTransfer, starter);
-                if (newRound) {
-                    diskBackoffNanos =
-                            diskBackoffNanos == 0
-                                    ? BACKOFF_MIN_NANOS
-                                    : Math.min(2 * diskBackoffNanos, BACKOFF_MAX_NANOS);
-                }
-                diskTransferAtNanos = now;
+    }
+
+    /** A candidate keeps those after it waiting for at most a heartbeat interval. */
+    private @Nullable ServerId chooseTarget(Waiting transfer, long now) {
+        boolean early = now - transfer.barrier().startNanos() < config.core().heartbeat();
+        for (ServerId candidate : transfer.candidates()) {
+            if (reports.hasPassed(candidate, transfer.barrier())) {
+                return candidate;
+            }
+            if (early && !reports.isBehind(candidate)) {
+                return null;
             }
         }
+        return null;
     }
 
-    /**
-     * Transfers leadership to a responsive, up-to-date voter with a higher priority. That voter may
-     * be unable to win or to keep leadership, so the backoff doubles after each attempt.
-     */
-    void transferToHigherPriority(long now, Raft raft, TransferStarter starter) {
-        boolean isLeader = isLeader(raft);
-        if (isLeader && !wasLeader) {
-            priorityWaitStartNanos = now;
+    private TransferOutcome failure(Waiting transfer) {
+        if (!isLeader()) {
+            return new TransferOutcome.Refused(Refusal.NOT_LEADER);
         }
-        wasLeader = isLeader;
-        if (isLeader && now - priorityWaitStartNanos >= priorityBackoffNanos) {
-            Status status = raft.status();
-            int ownPriority = priority.applyAsInt(status.self());
-            eligiblePeers(raft)
-                    .filter(peer ->
-                            peer.matchIndex() >= status.lastLogIndex() - TARGET_LAG_ENTRIES_MAX)
-                    .map(PeerStatus::peer)
-                    .max(Comparator.comparingInt(priority))
-                    .filter(peer -> priority.applyAsInt(peer) > ownPriority)
-                    .ifPresent(peer -> {
-                        start(peer, new CompletableFuture<>(), starter);
-                        priorityBackoffNanos =
-                                Math.min(2 * priorityBackoffNanos, BACKOFF_MAX_NANOS);
-                        priorityWaitStartNanos = now;
-                    });
-        }
+        return transfer.candidates().stream()
+                        .anyMatch(id -> reports.hasResponded(id, transfer.barrier()))
+                ? new TransferOutcome.Refused(Refusal.NOT_CAUGHT_UP)
+                : new TransferOutcome.Failed(Reason.TIMED_OUT);
     }
 
-    private static boolean isLeader(Raft raft) {
+    boolean isBusy() {
+        return waiting != null || !inProgress.isEmpty();
+    }
+
+    private boolean isLeader() {
         return raft.status().role() == Standing.LEADER;
     }
 
-    /** The peers that could take over: voters that respond. */
-    private static Stream<PeerStatus> eligiblePeers(Raft raft) {
+    /** The peers that could take over; none unless this member leads. */
+    static List<ServerId> respondingVoters(Raft raft) {
         return raft.peers().stream()
                 .filter(PeerStatus::heard)
-                .filter(peer -> raft.members().voters().contains(peer.peer()));
+                .map(PeerStatus::peer)
+                .filter(id -> raft.members().voters().contains(id))
+                .toList();
     }
 
-    private @Nullable ServerId mostUpToDate(Stream<PeerStatus> peers) {
-        return peers.max(
+    /** The other voters among {@code ids}, by descending length of their logs and then priority. */
+    List<ServerId> byLog(List<ServerId> ids) {
+        return raft.peers().stream()
+                .sorted(
                         Comparator.comparingLong(PeerStatus::matchIndex)
-                                .thenComparingInt(peer -> priority.applyAsInt(peer.peer())))
+                                .thenComparingInt(peer -> config.priority().applyAsInt(peer.peer()))
+                                .reversed())
                 .map(PeerStatus::peer)
-                .orElse(null);
+                .filter(id -> ids.contains(id) && raft.members().voters().contains(id))
+                .toList();
     }
 
     void onRejected(long ticket, Refusal why) {
@@ -191,6 +204,10 @@ final class LeadershipTransfers {
     void failAll() {
         List<CompletableFuture<TransferOutcome>> rest = new ArrayList<>(inProgress.values());
         inProgress.clear();
+        if (waiting != null) {
+            rest.add(waiting.done());
+            waiting = null;
+        }
         rest.forEach(transfer -> transfer.complete(new TransferOutcome.Failed(Reason.STOPPED)));
     }
 }

@@ -80,7 +80,7 @@ public final class MembershipChanges {
             boolean isLeader,
             @Nullable ServerId leader,
             long term,
-            Consumer<Input> step) {
+            Consumer<Input.ChangeMembers> step) {
         if (leader == null || inProgress.size() >= IN_PROGRESS_MAX) {
             Reason why = leader == null ? Reason.NO_LEADER : Reason.BUSY;
             change.done().complete(new ChangeOutcome.Unknown(why));
@@ -104,7 +104,11 @@ public final class MembershipChanges {
      * the core.
      */
     boolean tryHandle(
-            ServerId from, Message message, long now, boolean isLeader, Consumer<Input> step) {
+            ServerId from,
+            Message message,
+            long now,
+            boolean isLeader,
+            Consumer<Input.ChangeMembers> step) {
         switch (message) {
             case Message.ChangeMembers request -> {
                 Requester requester = new Requester(from, request.token());

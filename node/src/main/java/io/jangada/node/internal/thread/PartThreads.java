@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Runs each {@link Part} of a member on its own daemon thread. No other class in this module starts
@@ -39,6 +40,17 @@ public final class PartThreads {
         threads.add(thread);
         signals.add(signal);
         thread.start();
+    }
+
+    /** Returns a source of the current stack of a started part, which any thread may use. */
+    public Supplier<List<StackTraceElement>> stackOf(String partName) {
+        String name = namePrefix + "-" + partName;
+        Thread thread =
+                threads.stream()
+                        .filter(each -> each.getName().equals(name))
+                        .findFirst()
+                        .orElseThrow();
+        return () -> List.of(thread.getStackTrace());
     }
 
     /**
