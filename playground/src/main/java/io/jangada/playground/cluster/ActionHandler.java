@@ -66,6 +66,19 @@ final class ActionHandler {
         } else {
             announce("The process of " + server.name() + " stops.");
             server.stop();
+            notifyPeers(server, peer -> peer.onConnectionClosed(server.id()));
+        }
+    }
+
+    /** A script decides the order of elections, so its servers notice no connections. */
+    private void notifyPeers(SimulatedServer of, Consumer<ServerProcess> notice) {
+        for (SimulatedServer peer : servers) {
+            ServerProcess process = peer.process();
+            if (process != null
+                    && !peer.hasFixedTimeout()
+                    && !environment.network.isCut(of.id(), peer.id())) {
+                notice.accept(process);
+            }
         }
     }
 
@@ -76,6 +89,7 @@ final class ActionHandler {
 
     private void restart(SimulatedServer server) {
         announce(server.name() + " restarts from its disk.");
+        notifyPeers(server, peer -> peer.onConnectionAccepted(server.id()));
         server.start();
     }
 

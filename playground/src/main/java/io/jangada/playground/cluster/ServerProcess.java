@@ -1,5 +1,8 @@
 package io.jangada.playground.cluster;
 
+import io.jangada.node.Config;
+import io.jangada.node.internal.driver.LeaderFailureDetector;
+import io.jangada.node.internal.driver.LeaseWaiver;
 import io.jangada.node.storage.Payload;
 import io.jangada.playground.timeline.Event.Tone;
 import io.jangada.playground.timeline.LogView;
@@ -25,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A running server: the shipped Raft core, and a small driver that carries out its outputs on the
- * simulated disk and network. The simulator's oracle checks every step.
+ * A running server: the shipped Raft core and fast failover, and a small driver that carries out
+ * its outputs on the simulated disk and network. The simulator's oracle checks every step.
  */
 final class ServerProcess {
     private static final long TICK_MICROS = 5_000;
@@ -37,6 +40,11 @@ final class ServerProcess {
     private final Environment environment;
     private final Raft raft;
     private final Register register;
+    private final LeaderFailureDetector failureDetector;
+
+    /** No client of the playground asks for a lease read, so every leader waives its lease. */
+    private final LeaseWaiver leaderWaiver = new LeaseWaiver(true);
+
     private @Nullable SnapshotDownload download;
     private long lastTickAt = -1;
     private long lastTicket;
@@ -65,12 +73,38 @@ final class ServerProcess {
                         log,
                         log.last() + 1,
                         firstReadToken);
-        this.raft = new Raft(start, environment.coreSettings, timeouts, Probes.NONE);
+        this.raft = Raft.withShortcuts(start, environment.coreSettings, timeouts, Probes.NONE);
+        Config config = Config.of(id, Members.NONE, environment.coreSettings);
+        this.failureDetector = new LeaderFailureDetector(config, true, nowNanos());
         environment.narrator.reset(raft);
     }
 
     Raft raft() {
         return raft;
+    }
+
+    private long nowNanos() {
+        return environment.nowMicros * 1_000;
+    }
+
+    void onConnectionClosed(ServerId peer) {
+        if (peer.equals(raft.status().leader())) {
+            failureDetector.onConnectionClosed(peer, raft.members(), nowNanos());
+        }
+        step(new Input.Lost(peer));
+    }
+
+    void onConnectionAccepted(ServerId peer) {
+        failureDetector.onConnectionAccepted(peer);
+    }
+
+    private void onLeaderFailure(Input timer) {
+        if (timer instanceof Input.ElectionElapsed) {
+            environment.log(
+                    Tone.INFO,
+                    name + " does not wait for its timer: the leader's connection has closed.");
+        }
+        step(timer);
     }
 
     long nextEventAt() {
@@ -92,6 +126,7 @@ final class ServerProcess {
     void advance() {
         if (nextTickAt() <= environment.nowMicros) {
             tick();
+            failureDetector.poll(nowNanos(), true, this::onLeaderFailure);
         }
         completeWrites(environment.nowMicros);
     }
@@ -171,8 +206,14 @@ final class ServerProcess {
         switch (envelope.message()) {
             case Message.FetchSnapshot request -> sendChunk(envelope.from(), request);
             case Message.SnapshotChunk chunk -> onChunk(chunk, envelope.content);
-            default ->
-                    step(new Input.Receive(envelope.from(), envelope.message()), envelope.content);
+            default -> {
+                Message message = envelope.message();
+                if (!failureDetector.shouldDrop(message, nowNanos())) {
+                    failureDetector.onReceived(
+                            envelope.from(), leaderWaiver.addTo(message), nowNanos());
+                    step(new Input.Receive(envelope.from(), message), envelope.content);
+                }
+            }
         }
     }
 
@@ -299,7 +340,8 @@ final class ServerProcess {
                     environment.log(Tone.WARNING, name + " gives up the leadership transfer.");
                 }
             }
-            case Output.Commit _, Output.Changed _, Output.Reconfigured _ -> {}
+            case Output.Changed _ -> failureDetector.reset();
+            case Output.Commit _, Output.Reconfigured _ -> {}
         }
     }
 
@@ -319,6 +361,7 @@ final class ServerProcess {
     }
 
     private void send(ServerId to, Message message, List<LogEntry> content) {
+        failureDetector.onSent(to, message, nowNanos());
         environment.network.send(environment.nowMicros, id, to, message, content);
     }
 

@@ -94,6 +94,10 @@ final class SimulatedNetwork {
         return ended;
     }
 
+    boolean isCut(ServerId from, ServerId to) {
+        return cut[(int) from.value()][(int) to.value()];
+    }
+
     private boolean isLost(Envelope envelope) {
         return cut[(int) envelope.from().value()][(int) envelope.to().value()]
                 || Math.floorMod(random.bits(), 100) < settings.lossPercent();

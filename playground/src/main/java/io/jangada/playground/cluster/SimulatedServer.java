@@ -59,6 +59,10 @@ final class SimulatedServer {
         fixedTimeoutNanos = millis * 1_000_000L;
     }
 
+    boolean hasFixedTimeout() {
+        return fixedTimeoutNanos > 0;
+    }
+
     private long drawTimeout(long min, long max) {
         if (max - min <= 1) {
             return min;

@@ -20,7 +20,7 @@ import java.util.List;
  */
 public record Run(@Nullable Scene scene, ClusterSettings settings, List<Action> actions) {
     /** Rises whenever an existing link would start to give a different run. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     /** The length of a run. */
     public static final long LENGTH_MICROS = 60_000_000;

@@ -18,7 +18,7 @@ final class PlaygroundServerTest {
     private static final String LOCAL = "Host: localhost\r\n";
     private static final String JSON = LOCAL + "Content-Type: application/json\r\n";
     private static final String RUN =
-            "{\"version\":1,\"scene\":\"\",\"seed\":1,\"servers\":5,\"diskMillis\":8,\"lossPercent\":0,\"actions\":[],\"from\":0}";
+            "{\"version\":2,\"scene\":\"\",\"seed\":1,\"servers\":5,\"diskMillis\":8,\"lossPercent\":0,\"actions\":[],\"from\":0}";
 
     private static String request(String line, String headers, String body) throws IOException {
         try (PlaygroundServer server = PlaygroundServer.start(0, null)) {
@@ -90,7 +90,7 @@ final class PlaygroundServerTest {
         assertThat(request("POST /api/run", JSON, RUN.replace("[]", "[3]"))).startsWith("400");
         assertThat(request("POST /api/run", JSON, RUN.replace(":5", ":{}"))).startsWith("400");
         assertThat(request("POST /api/run", JSON, "[]")).startsWith("400");
-        assertThat(request("POST /api/run", JSON, RUN.replace("\"version\":1", "\"version\":9")))
+        assertThat(request("POST /api/run", JSON, RUN.replace("\"version\":2", "\"version\":9")))
                 .contains("of version 9");
         assertThat(request("POST /api/run", JSON, RUN.replace(":5", ":50")))
                 .contains("between 1 and 7, was 50");

@@ -78,7 +78,7 @@ final class RunTest {
         // An enum's hash code differs between runs, so the scenes are hashed as text.
         List<String> scenes = Scenes.all().stream().map(RunTest::script).toList();
         assertThat(Run.VERSION + ":" + arrivals.hashCode() + ":" + scenes.hashCode())
-                .isEqualTo("1:-528655947:-938562815");
+                .isEqualTo("2:-528655947:-1891609988");
     }
 
     /** Returns all that a link depends on in a scene, which excludes the narration. */
@@ -96,6 +96,7 @@ final class RunTest {
             delimiter = '|',
             value = {
                 "STOP | 1 | appends a no-op as entry 2",
+                "STOP      | 1 | S2 does not wait for its timer",
                 "POWER_OFF | 1 | appends a no-op as entry 2",
                 "RESTART | 1 | becomes the leader of term 2",
                 "TIME_OUT | 2 | S2 gives up its campaign",

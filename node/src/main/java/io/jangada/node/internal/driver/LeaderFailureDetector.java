@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 
 /**
  * Expires a follower's election timers early when its connection to the leader has closed and the
- * leader then misses a heartbeat. Owned by the driver.
+ * leader then misses a heartbeat. Owned by the driver; the playground's driver runs it too.
  *
  * <p>The follower first ends its leader stickiness and then starts a pre-vote. Followers that still
  * hear the leader reject that, so one bad link deposes no leader. A closed connection does not
  * prove that the leader is dead, so nothing happens while it may hold a lease: for an election
  * timeout after a heartbeat without a {@link LeaseWaiver}, and after this member's start.
  */
-final class LeaderFailureDetector {
+public final class LeaderFailureDetector {
     /** Covers the transport's first reconnect: a backoff of up to 20 ms, and a handshake. */
     private static final long GRACE_MIN_NANOS = 50_000_000;
 
@@ -57,14 +57,14 @@ final class LeaderFailureDetector {
     private Campaign campaign = Campaign.NONE;
     private long yieldedAtNanos;
 
-    LeaderFailureDetector(Config config, boolean enabled, long now) {
+    public LeaderFailureDetector(Config config, boolean enabled, long now) {
         this.config = config;
         this.enabled = enabled;
         this.graceNanos = Math.max(config.core().heartbeat() * 3 / 2, GRACE_MIN_NANOS);
         this.promisedAtNanos = now; // It may have answered a heartbeat just before it restarted.
     }
 
-    void onConnectionClosed(ServerId leader, Members members, long now) {
+    public void onConnectionClosed(ServerId leader, Members members, long now) {
         if (!enabled || !members.isVoter(config.self()) || stickinessEnded) {
             return;
         }
@@ -78,7 +78,7 @@ final class LeaderFailureDetector {
     }
 
     /** A peer that connects is running, although its next heartbeat may be a while away. */
-    void onConnectionAccepted(ServerId peer) {
+    public void onConnectionAccepted(ServerId peer) {
         if (peer.equals(suspect)) {
             reset();
         }
@@ -104,7 +104,7 @@ final class LeaderFailureDetector {
      * counts its turn from its own close, so turns can coincide. A granted vote needs no such rule,
      * because its new term drops the suspicion.
      */
-    void onSent(ServerId to, Message message, long now) {
+    public void onSent(ServerId to, Message message, long now) {
         if (!isGrantedPreVote(message)) {
             return;
         }
@@ -116,7 +116,7 @@ final class LeaderFailureDetector {
     }
 
     /** Whether to drop a received message, so that a pre-vote that has yielded does not succeed. */
-    boolean shouldDrop(Message message, long now) {
+    public boolean shouldDrop(Message message, long now) {
         return campaign == Campaign.YIELDED
                 && now - yieldedAtNanos < graceNanos
                 && isGrantedPreVote(message);
@@ -127,7 +127,7 @@ final class LeaderFailureDetector {
     }
 
     /** Called for each message that the core receives, with a time after its arrival. */
-    void onReceived(ServerId from, Message message, long now) {
+    public void onReceived(ServerId from, Message message, long now) {
         if (message instanceof Message.Heartbeat heartbeat && !LeaseWaiver.isWaived(heartbeat)) {
             promisedAtNanos = now;
         }
@@ -141,7 +141,7 @@ final class LeaderFailureDetector {
     }
 
     /** Drops the suspicion. Called when the role, the term or the leader changes. */
-    void reset() {
+    public void reset() {
         suspect = null;
         stickinessEnded = false;
         campaign = Campaign.NONE;
@@ -163,7 +163,7 @@ final class LeaderFailureDetector {
      *
      * @param mayCampaign false if this member should only vote, and keep its usual timeout
      */
-    void poll(long now, boolean mayCampaign, Consumer<Input> step) {
+    public void poll(long now, boolean mayCampaign, Consumer<Input> step) {
         if (!stickinessEnded && nanosUntilDue(now) <= 0) {
             stickinessEnded = true;
             step.accept(new Input.LeaderSilent());

@@ -10,7 +10,7 @@ import io.jangada.raft.Message;
  * number unchanged, and the bit is removed before the core sees the response. The member waives its
  * lease until it is first asked for a lease read, and never again while it runs.
  */
-final class LeaseWaiver {
+public final class LeaseWaiver {
     /** At a million rounds a second, a term would reach this number after a thousand years. */
     private static final long WAIVED = 1L << 55;
 
@@ -28,7 +28,7 @@ final class LeaseWaiver {
     /** The ticket of the read that revoked the waiver. Later reads have higher tickets. */
     private long revokingTicket;
 
-    LeaseWaiver(boolean enabled) {
+    public LeaseWaiver(boolean enabled) {
         state = enabled ? State.WAIVING : State.LEASE_USABLE;
     }
 
@@ -37,7 +37,7 @@ final class LeaseWaiver {
     }
 
     /** Returns the message to send in place of one from the core. */
-    Message addTo(Message message) {
+    public Message addTo(Message message) {
         return state == State.WAIVING && message instanceof Message.Heartbeat heartbeat
                 ? new Message.Heartbeat(
                         heartbeat.term(),
