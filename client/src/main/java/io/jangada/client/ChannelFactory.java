@@ -30,6 +30,9 @@ final class ChannelFactory {
         String path = endpoint.socketPath();
         NettyChannelBuilder builder = path == null ? tcp(endpoint) : unix(path);
         builder.overrideAuthority(endpoint.authority());
+        // A member that cannot serve refuses the streams of an unnamed Java client without a
+        // status.
+        builder.userAgent("jangada");
         if (tls.isEnabledFor(endpoint)) {
             builder.sslContext(tls.context());
         } else {

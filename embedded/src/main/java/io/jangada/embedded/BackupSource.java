@@ -6,6 +6,7 @@ import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
+import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.raft.Status;
 
@@ -18,11 +19,14 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 
 /** Takes backups of a running member, on the calling thread. */
 final class BackupSource {
     private static final String NOT_CAUGHT_UP =
             "; if no leader returns, stop it and copy its directory and the state machine's data";
+
+    private static final long LOAD_POLL_NANOS = 5_000_000;
 
     private final Node<?> node;
     private final RequestGate gate;
@@ -64,6 +68,8 @@ final class BackupSource {
                     RetryLoop.<Long>run(
                             requestTimeout, gate::stopped, loop -> RetryLoop.readBarrier(node)),
                     "; backupLocal needs no quorum");
+        } else {
+            awaitLocalState();
         }
         while (true) {
             int version = node.clusterVersion();
@@ -78,6 +84,30 @@ final class BackupSource {
                 throw new IOException(
                         "no backup was taken: " + unreadable.getMessage(), unreadable);
             }
+        }
+    }
+
+    /**
+     * Lets a member that has restarted without a quorum apply the entries that it knew to be
+     * committed. If it knows of none, its snapshot is still worth saving.
+     */
+    private void awaitLocalState() throws IOException {
+        long startNanos = System.nanoTime();
+        Readiness state = node.loadLocalState();
+        while (state.cause() == Readiness.Cause.CATCHING_UP) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("no backup was taken: the thread was interrupted");
+            }
+            if (System.nanoTime() - startNanos >= requestTimeout.toNanos()) {
+                throw failure(
+                        new RaftException(
+                                FailureReason.BEHIND,
+                                "this member is still loading its state, and has "
+                                        + state.reason()),
+                        "; try again");
+            }
+            LockSupport.parkNanos(LOAD_POLL_NANOS);
+            state = node.loadLocalState();
         }
     }
 

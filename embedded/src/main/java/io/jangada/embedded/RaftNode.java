@@ -430,10 +430,11 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Like {@link #backup(Path)}, but needs no quorum: it saves what this member has applied,
      * <b>which may lack acknowledged commands</b>. A member that has had no leader since its start
-     * has applied only its newest snapshot; see {@link BackupInfo#unappliedEntries}.
+     * first applies the entries that it knew to be committed; see {@link
+     * BackupInfo#unappliedEntries}.
      *
-     * @throws IOException also if this member has applied nothing, or has a {@link
-     *     DurableStateMachine} and has had no leader since its start
+     * @throws IOException also if this member has applied nothing, or has not loaded its state
+     *     within the request timeout
      */
     public BackupInfo backupLocal(Path file) throws IOException {
         return backups.writeTo(file, /* linearizable= */ false);

@@ -64,6 +64,7 @@ final class NoLeaderTest {
             member.awaitReady();
         }
         MetricsScrape.await(member, "etcd_server_has_leader", 0);
+        member.awaitQuorumLost();
         kv = KVGrpc.newBlockingStub(member.channel());
     }
 
@@ -83,8 +84,7 @@ final class NoLeaderTest {
         assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(5_100_000_000L);
         assertRejected(
                 () -> kv.range(RANGE), Status.Code.UNAVAILABLE, "etcdserver: request timed out");
-        assertThatThrownBy(login::get)
-                .hasMessageContaining("UNAVAILABLE: etcdserver: request timed");
+        assertThatThrownBy(login::get).hasMessageContaining("authentication is not enabled");
     }
 
     @Test
@@ -115,10 +115,7 @@ final class NoLeaderTest {
     @Test
     void refusesAdministrativeCallsThatItCannotAuthorize() {
         Stream.of(
-                        MaintenanceGrpc.getSnapshotMethod(),
                         MaintenanceGrpc.getDefragmentMethod(),
-                        MaintenanceGrpc.getHashMethod(),
-                        MaintenanceGrpc.getHashKVMethod(),
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MaintenanceGrpc.getDowngradeMethod())
                 .map(method ->
@@ -157,7 +154,7 @@ final class NoLeaderTest {
                         """
                         [+]data_corruption ok
                         [+]serializable_read ok
-                        [-]linearizable_read failed: etcdserver: request timed out
+                        [-]linearizable_read failed: no leader is known; check that a majority of the members is running
                         [+]non_learner ok
                         """);
     }

@@ -42,12 +42,14 @@ import java.util.stream.Stream;
 /** What a member serves between its start and the moment when it has caught up. */
 final class RestartedMemberTest {
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
+    private static final String NO_LEADER =
+            "no leader is known; check that a majority of the members is running";
     private static final String STALE_READ = "{\"key\":\"aw==\",\"serializable\":true}";
 
     private final List<Integer> ports = FreePorts.free(2);
 
     @Test
-    void servesOnlyStatusHealthAndMetricsUntilItHasCaughtUp(@TempDir Path folder) throws Exception {
+    void servesOnlyOperatorsUntilItHasCaughtUp(@TempDir Path folder) throws Exception {
         try (TestMember first = TestMember.launch(folder, ports, 0);
                 TestMember _ = TestMember.launch(folder, ports, 1)) {
             first.awaitReady();
@@ -58,7 +60,7 @@ final class RestartedMemberTest {
         try (TestMember first = TestMember.launch(folder, ports, 0)) {
             assertServesProbes(first);
             assertRefusesEveryOtherMethod(first);
-            for (String path : List.of("kv/range", "watch", "maintenance/snapshot")) {
+            for (String path : List.of("kv/range", "watch")) {
                 HttpResponse<String> refused = RawCalls.json(first, "/v3/" + path, STALE_READ);
                 assertThat(refused.statusCode()).as(path).isEqualTo(503);
                 assertThat(refused.body()).contains(BEHIND);
@@ -78,7 +80,7 @@ final class RestartedMemberTest {
                         MaintenanceGrpc.newBlockingStub(member.channel())
                                 .status(StatusRequest.getDefaultInstance())
                                 .getErrorsList())
-                .containsExactly("etcdserver: no leader");
+                .containsExactly("etcdserver: no leader", "not ready: " + NO_LEADER);
         assertThat(
                         HealthGrpc.newBlockingStub(member.channel())
                                 .check(HealthCheckRequest.getDefaultInstance())
@@ -88,7 +90,7 @@ final class RestartedMemberTest {
         assertThat(member.body("/livez")).isEqualTo("ok\n");
         assertThat(member.http("GET", "/health?serializable=true").statusCode()).isEqualTo(200);
         assertThat(member.body("/readyz?exclude=linearizable_read"))
-                .contains("[-]serializable_read failed: " + BEHIND);
+                .contains("[-]serializable_read failed: " + NO_LEADER);
     }
 
     private static void assertRefusesEveryOtherMethod(TestMember member) {
@@ -104,7 +106,7 @@ final class RestartedMemberTest {
                         ElectionGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .map(MethodDescriptor::getFullMethodName)
-                .filter(name -> !name.endsWith("Maintenance/Status"))
+                .filter(name -> !name.matches(".*/(Status|Snapshot|Hash|HashKV|Authenticate)"))
                 .forEach(name ->
                         calls.put(
                                 name,

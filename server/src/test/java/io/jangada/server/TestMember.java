@@ -48,6 +48,7 @@ final class TestMember implements AutoCloseable {
         this.channel =
                 NettyChannelBuilder.forAddress(address)
                         .usePlaintext()
+                        .userAgent("jangada-test")
                         .maxInboundMessageSize(Integer.MAX_VALUE)
                         .build();
     }
@@ -130,6 +131,14 @@ final class TestMember implements AutoCloseable {
                         config.name(),
                         MemberUrl.texts(config.advertiseClientUrls()),
                         config.quotaBytes());
+    }
+
+    void awaitQuorumLost() {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (!replica().readiness().isQuorumLost()) {
+            assertThat(System.nanoTime()).as("the time to notice the lost quorum").isLessThan(end);
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 
     void awaitReady() {

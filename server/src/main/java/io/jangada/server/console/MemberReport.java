@@ -2,6 +2,7 @@ package io.jangada.server.console;
 
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.NodeMetrics;
+import io.jangada.node.Readiness;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.Replica;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param alarms the names of the active alarms
  * @param followers empty unless the member leads
  * @param storage null in the report of a member that does not send it
+ * @param notReady null if the member is ready, or of a release that does not send it
  */
 public record MemberReport(
         String role,
@@ -31,7 +33,8 @@ public record MemberReport(
         long storeBytes,
         List<String> alarms,
         List<Follower> followers,
-        @Nullable Storage storage) {
+        @Nullable Storage storage,
+        @Nullable NotReady notReady) {
 
     /**
      * The health of the member's log and store; see {@link NodeMetrics}.
@@ -43,12 +46,16 @@ public record MemberReport(
     public record Storage(
             int damagedEntries, long repairedEntries, long scrubPasses, boolean awaitsSnapshot) {}
 
+    /** Why the member cannot serve; see {@link Readiness}. */
+    public record NotReady(String cause, String reason) {}
+
     /** The leader's view of another member; see {@link FollowerStatus}. */
     public record Follower(String id, long matchIndex, long lag, boolean responsive) {}
 
     static MemberReport of(Replica replica) {
         Status status = replica.status();
         ServerId leader = status.leader();
+        Readiness readiness = replica.readiness().current();
         return new MemberReport(
                 status.role().name(),
                 status.currentTerm(),
@@ -59,7 +66,10 @@ public record MemberReport(
                 replica.storeBytes(),
                 alarms(replica),
                 replica.followers().stream().map(MemberReport::follower).toList(),
-                storage(replica.nodeMetrics()));
+                storage(replica.nodeMetrics()),
+                readiness.isReady()
+                        ? null
+                        : new NotReady(readiness.cause().toString(), readiness.reason()));
     }
 
     private static List<String> alarms(Replica replica) {

@@ -27,10 +27,9 @@ import io.jangada.server.etcd.maintenance.MaintenanceService;
 import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.AdminBarrier;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
-import io.jangada.server.etcd.rpc.CatchUpGate;
-import io.jangada.server.etcd.rpc.CorruptStoreGate;
 import io.jangada.server.etcd.rpc.DeadlineInterceptor;
 import io.jangada.server.etcd.rpc.LearnerGate;
+import io.jangada.server.etcd.rpc.ReadinessGate;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequireLeaderGate;
 import io.jangada.server.etcd.rpc.ResponseMemory;
@@ -77,7 +76,7 @@ public final class Services {
     private final List<ServerInterceptor> interceptors;
     private final RequestExecutor executor;
     private final Guard guard;
-    private final CorruptStoreGate corruptStoreGate;
+    private final ReadinessGate readinessGate;
 
     private Services(
             List<ServerServiceDefinition> definitions,
@@ -85,8 +84,8 @@ public final class Services {
             List<ServerInterceptor> interceptors,
             RequestExecutor executor,
             Guard guard,
-            CorruptStoreGate corruptStoreGate) {
-        this.corruptStoreGate = corruptStoreGate;
+            ReadinessGate readinessGate) {
+        this.readinessGate = readinessGate;
         this.interceptors = interceptors;
         this.executor = executor;
         this.guard = guard;
@@ -141,9 +140,8 @@ public final class Services {
                                 .map(ServerMethodDefinition::getMethodDescriptor)
                                 .toList(),
                         timed);
-        CorruptStoreGate corruptStoreGate = new CorruptStoreGate(replica, bounds.electionTimeout());
-        List<ServerInterceptor> gates =
-                interceptors(calls, users, bounds, corruptStoreGate, counter);
+        ReadinessGate readinessGate = new ReadinessGate(replica);
+        List<ServerInterceptor> gates = interceptors(calls, users, bounds, readinessGate, counter);
         return new Services(
                 bound.stream()
                         .map(service -> ServerInterceptors.intercept(service, gates))
@@ -152,7 +150,7 @@ public final class Services {
                 gates,
                 calls,
                 guard,
-                corruptStoreGate);
+                readinessGate);
     }
 
     /** Returns the interceptors. A call passes through them from the last to the first. */
@@ -160,7 +158,7 @@ public final class Services {
             RequestExecutor calls,
             AuthSettings users,
             ServiceLimits bounds,
-            CorruptStoreGate corruptStoreGate,
+            ReadinessGate readinessGate,
             GrpcMetricsInterceptor counter) {
         Replica replica = calls.replica();
         return List.of(
@@ -171,9 +169,9 @@ public final class Services {
                         users.auth(), users.tokens(), users.certificates(), replica::read),
                 new AdminBarrier(replica),
                 new LearnerGate(calls),
-                corruptStoreGate,
-                new CatchUpGate(replica, bounds.electionTimeout()),
                 new RequireLeaderGate(replica, bounds.electionTimeout()),
+                // Earlier, because clients end a watch for good when they hear "no leader".
+                readinessGate,
                 new SessionInterceptor(),
                 new DeadlineInterceptor(),
                 counter);
@@ -184,9 +182,9 @@ public final class Services {
         return callCounter;
     }
 
-    /** See {@link CorruptStoreGate#abortOpenCalls}. */
+    /** See {@link ReadinessGate#abortOpenCalls}. */
     public void abortCallsThatReadTheStore() {
-        corruptStoreGate.abortOpenCalls();
+        readinessGate.abortOpenCalls();
     }
 
     public ResponseMemory responseMemory() {

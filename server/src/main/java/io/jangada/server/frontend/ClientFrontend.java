@@ -12,6 +12,7 @@ import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
+import io.jangada.server.http.ConnectionSteering;
 import io.jangada.server.http.EventLoops;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.HttpHandler;
@@ -84,12 +85,17 @@ public final class ClientFrontend implements AutoCloseable {
                         admission,
                         httpUrls.isEmpty() ? http : new Router(Map.of()));
         admission.monitor(EventLoops.connections());
+        ConnectionSteering steering =
+                new ConnectionSteering(services.executor().replica().readiness()::turnsClientsAway);
         ClientFrontend frontend = new ClientFrontend(config, admission);
         try {
-            frontend.serve("listen-client-urls", config.listenClientUrls(), grpc);
-            frontend.serve("listen-client-http-urls", httpUrls, http);
+            frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
+            frontend.serve("listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
             frontend.serve(
-                    "listen-metrics-urls", config.listenMetricsUrls(), new Router(healthEndpoints));
+                    "listen-metrics-urls",
+                    config.listenMetricsUrls(),
+                    new Router(healthEndpoints),
+                    ConnectionSteering.NONE);
         } catch (StartupException refused) {
             frontend.close();
             throw refused;
@@ -122,7 +128,8 @@ public final class ClientFrontend implements AutoCloseable {
         return new Router(routes);
     }
 
-    private void serve(String flag, List<MemberUrl> urls, HttpHandler handler)
+    private void serve(
+            String flag, List<MemberUrl> urls, HttpHandler handler, ConnectionSteering steering)
             throws StartupException {
         if (urls.isEmpty()) {
             return;
@@ -133,7 +140,8 @@ public final class ClientFrontend implements AutoCloseable {
                                 FileDescriptorBudget.clientConnectionsMax(
                                         config.clientServerCount()),
                                 config.streamsMax(),
-                                config.keepaliveInterval()),
+                                config.keepaliveInterval(),
+                                steering),
                         handler);
         servers.add(server);
         try {

@@ -11,7 +11,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.ClientKind;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
+import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.streaming.MessageBatch;
 
@@ -31,6 +33,10 @@ final class GrpcCall extends ServerCall<Object, Object> {
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
     private static final Listener<Object> NO_LISTENER = new Listener<>() {};
+
+    /** etcd's Go client takes this for a request that was never sent, and repeats even a write. */
+    private static final Status NOT_SENT =
+            Status.UNAVAILABLE.withDescription("there is no connection available");
 
     private final HttpExchange exchange;
     private final CallContext context;
@@ -120,7 +126,7 @@ final class GrpcCall extends ServerCall<Object, Object> {
         closed = true;
         cancelled = true;
         release();
-        exchange.runInOrder(() -> writer.close(status, new Metadata()));
+        exchange.runInOrder(() -> finish(status, new Metadata()));
         notifyEnd();
     }
 
@@ -222,8 +228,22 @@ final class GrpcCall extends ServerCall<Object, Object> {
             } else {
                 GrpcResponseWriter.drop(response);
             }
-            writer.close(status, trailers);
+            finish(status, trailers);
         });
+    }
+
+    /** Sends {@link EtcdError#BEHIND} in the form that makes the client try another member. */
+    private void finish(Status status, Metadata trailers) {
+        boolean behind = !status.isOk() && EtcdError.BEHIND.text().equals(status.getDescription());
+        ClientKind client = behind ? context.clientKind() : ClientKind.OTHER;
+        if (client == ClientKind.OTHER) {
+            writer.close(status, trailers);
+        } else if (client == ClientKind.JETCD && !writer.hasStarted()) {
+            exchange.refuse();
+        } else {
+            exchange.dismissClient();
+            writer.close(singleResponse ? NOT_SENT : status, trailers);
+        }
     }
 
     @Override

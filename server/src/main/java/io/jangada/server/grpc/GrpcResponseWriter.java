@@ -39,6 +39,10 @@ final class GrpcResponseWriter {
         this.exchange = exchange;
     }
 
+    boolean hasStarted() {
+        return headersSent || finished;
+    }
+
     void writeHeaders(Metadata metadata) {
         if (!headersSent && !finished) {
             headersSent = true;

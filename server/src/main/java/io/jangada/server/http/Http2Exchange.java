@@ -70,6 +70,18 @@ final class Http2Exchange extends HttpExchange {
         reset(Http2Error.CANCEL);
     }
 
+    @Override
+    public void dismissClient() {
+        http2.dismiss(context, /* failReconnect= */ false);
+    }
+
+    @Override
+    void sendRefusal() {
+        http2.dismiss(
+                context, /* failReconnect= */ true); // First, so that the retry goes elsewhere.
+        reset(Http2Error.REFUSED_STREAM);
+    }
+
     private void reset(Http2Error error) {
         ChannelFuture _ =
                 http2.resetStream(context, stream.id(), error.code(), context.newPromise());

@@ -51,18 +51,24 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** An incomplete request is stalled if nothing of it arrives between two checks. */
     static final long STALL_CHECK_SECONDS = 15;
 
+    /** How long a dismissed client has to notice. It is generous, because no shutdown waits. */
+    private static final long DISMISS_MILLIS = 2000;
+
     final ReadGate readGate = new ReadGate();
 
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
+    private final ConnectionSteering steering;
     private @Nullable Future<?> stallCheck;
 
     private Http2Handler(
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
             Http2Settings settings,
-            ClientConnection client) {
+            ClientConnection client,
+            ConnectionSteering steering) {
         super(decoder, encoder, settings);
+        this.steering = steering;
         this.client = client;
         this.exchangeKey = connection().newKey();
         StreamListener listener = new StreamListener();
@@ -72,7 +78,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     /** Returns the handlers of a new connection, in the order of the pipeline. */
     static List<ChannelHandler> newHandlers(ClientConnection client, HttpServer.Settings settings) {
-        Http2Handler http2 = new Builder(client).build(settings.streamsMax());
+        Http2Handler http2 = new Builder(client, settings.steering()).build(settings.streamsMax());
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
                 ? List.of(http2.readGate, http2)
@@ -95,7 +101,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event == ClientConnection.Event.DRAIN) {
-            drain(context);
+            drain(context, ClientConnection.DRAIN_MILLIS);
         } else if (event instanceof IdleStateEvent idle && idle.isFirst()) {
             ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
             client.scheduleFlush();
@@ -110,8 +116,10 @@ final class Http2Handler extends Http2ConnectionHandler {
      * Shuts down in two steps, as in RFC 9113, section 6.8. The first GOAWAY still admits every
      * request that the client sent before it received that frame.
      */
-    private void drain(ChannelHandlerContext context) {
-        sendGoAway(context, Integer.MAX_VALUE);
+    private void drain(ChannelHandlerContext context, long millis) {
+        if (!connection().goAwaySent()) {
+            sendGoAway(context, Integer.MAX_VALUE);
+        }
         Runnable close =
                 () -> {
                     if (context.channel().isActive()) {
@@ -119,9 +127,18 @@ final class Http2Handler extends Http2ConnectionHandler {
                         ChannelFuture _ = context.channel().close(); // waits for the streams
                     }
                 };
-        Future<?> _ =
-                context.executor()
-                        .schedule(close, ClientConnection.DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> _ = context.executor().schedule(close, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** See {@link HttpExchange#dismissClient}. */
+    void dismiss(ChannelHandlerContext context, boolean failReconnect) {
+        if (!connection().goAwaySent()) {
+            if (failReconnect) {
+                steering.failNextConnection(client.address, System.nanoTime());
+            }
+            gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
+            drain(context, DISMISS_MILLIS);
+        }
     }
 
     private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
@@ -241,8 +258,10 @@ final class Http2Handler extends Http2ConnectionHandler {
     private static final class Builder
             extends AbstractHttp2ConnectionHandlerBuilder<Http2Handler, Builder> {
         private final ClientConnection client;
+        private final ConnectionSteering steering;
 
-        Builder(ClientConnection client) {
+        Builder(ClientConnection client, ConnectionSteering steering) {
+            this.steering = steering;
             this.client = client;
         }
 
@@ -269,7 +288,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                 Http2ConnectionDecoder decoder,
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings) {
-            return new Http2Handler(decoder, encoder, settings, client);
+            return new Http2Handler(decoder, encoder, settings, client, steering);
         }
     }
 }

@@ -76,6 +76,9 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Notes that the request is rejected for overload; see {@link ReadGate}. */
     public void markShed() {}
 
+    /** Tells an HTTP/2 client to send further requests on another connection. Open ones go on. */
+    public void dismissClient() {}
+
     public final EventLoop eventLoop() {
         return connection.channel.eventLoop();
     }
@@ -202,6 +205,15 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         }
     }
 
+    /** Like {@link #dismissClient} and {@link #reset}, and promises that nothing was done. */
+    public final void refuse() {
+        if (!hasEnded()) {
+            responseClosed = true;
+            body.discard();
+            sendRefusal();
+        }
+    }
+
     /** Closes the connection without waiting for unsent data. */
     public final void closeConnection() {
         ClientConnection.closeSocket(connection.channel);
@@ -224,6 +236,10 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     abstract void onLastWrite(Future<?> written);
 
     abstract void sendReset();
+
+    void sendRefusal() {
+        sendReset();
+    }
 
     /**
      * Called when the handler has read bytes that had to wait, so that the client may send more.

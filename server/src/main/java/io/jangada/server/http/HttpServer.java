@@ -44,7 +44,16 @@ public final class HttpServer implements AutoCloseable {
      * @param keepaliveInterval how long an HTTP/2 connection may be silent before it is pinged, and
      *     then before it is closed; zero disables pings
      */
-    public record Settings(int connectionsMax, long streamsMax, Duration keepaliveInterval) {}
+    public record Settings(
+            int connectionsMax,
+            long streamsMax,
+            Duration keepaliveInterval,
+            ConnectionSteering steering) {
+        /** The settings of a server that always serves. */
+        public Settings(int connectionsMax, long streamsMax, Duration keepaliveInterval) {
+            this(connectionsMax, streamsMax, keepaliveInterval, ConnectionSteering.NONE);
+        }
+    }
 
     /**
      * An address to listen on.

@@ -31,11 +31,17 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** The first four bytes of HTTP/2's connection preface. */
     private static final int HTTP2_PREFACE = 'P' << 24 | 'R' << 16 | 'I' << 8 | ' ';
 
+    /** A client that sends this much is not waiting for the SETTINGS. */
+    private static final int DELAYED_BYTES_MAX = 16 << 10;
+
+    private static final long DELAY_POLL_MILLIS = 10;
+
     private final ClientConnection connection;
     private final HttpServer.Settings settings;
     private final boolean plaintext;
     private final @Nullable SslContext tls;
     private @Nullable Future<?> timer;
+    private boolean delayed;
 
     ProtocolDetector(
             ClientConnection connection,
@@ -77,11 +83,38 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                     context,
                     List.of(handler, new ProtocolDetector(connection, settings, true, null)));
         } else if (in.readableBytes() >= Integer.BYTES) {
-            replaceWith(
-                    context,
-                    in.getInt(in.readerIndex()) == HTTP2_PREFACE
-                            ? Http2Handler.newHandlers(connection, settings)
-                            : Http1Handler.newHandlers(connection));
+            if (in.getInt(in.readerIndex()) == HTTP2_PREFACE) {
+                onHttp2Preface(context, in.readableBytes());
+            } else {
+                replaceWith(context, Http1Handler.newHandlers(connection));
+            }
+        }
+    }
+
+    private void onHttp2Preface(ChannelHandlerContext context, int receivedBytes) {
+        if (!settings.steering().isActive() || receivedBytes > DELAYED_BYTES_MAX) {
+            startHttp2(context, 0);
+        } else if (!delayed) {
+            delayed = true;
+            if (settings.steering().takeFailure(connection.address, System.nanoTime())) {
+                ClientConnection.closeSocket(context.channel());
+            } else {
+                startHttp2(context, ConnectionSteering.DELAY_MILLIS);
+            }
+        }
+    }
+
+    /** The delay ends early if the server becomes able to serve. */
+    private void startHttp2(ChannelHandlerContext context, long delayMillis) {
+        if (context.isRemoved() || !context.channel().isActive()) {
+            return;
+        }
+        if (delayMillis > 0 && settings.steering().isActive()) {
+            Runnable again = () -> startHttp2(context, delayMillis - DELAY_POLL_MILLIS);
+            Future<?> _ =
+                    context.executor().schedule(again, DELAY_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            replaceWith(context, Http2Handler.newHandlers(connection, settings));
         }
     }
 

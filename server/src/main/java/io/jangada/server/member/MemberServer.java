@@ -3,7 +3,6 @@ package io.jangada.server.member;
 import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
-import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
 import io.jangada.node.ClusterVersion;
@@ -11,6 +10,7 @@ import io.jangada.node.LatencyListener;
 import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
@@ -102,7 +102,7 @@ public final class MemberServer implements AutoCloseable {
     private final boolean snapshotLost;
     private final Node<Result> node;
     private final Replica replica;
-    private final BootGuard bootGuard;
+    private final ReadinessMonitor monitor;
     private final HealthService health;
     private final WatchDispatcher watchDispatcher;
     private final LeaseRenewalBatcher leaseRenewals;
@@ -124,7 +124,6 @@ public final class MemberServer implements AutoCloseable {
             boolean snapshotLost,
             Node<Result> node,
             Replica replica,
-            BootGuard bootGuard,
             HealthService health,
             WatchDispatcher watchDispatcher,
             LeaseRenewalBatcher leaseRenewals,
@@ -140,7 +139,8 @@ public final class MemberServer implements AutoCloseable {
         this.snapshotLost = snapshotLost;
         this.node = node;
         this.replica = replica;
-        this.bootGuard = bootGuard;
+        this.monitor =
+                new ReadinessMonitor(replica.readiness(), () -> ready, this::followReadiness);
         this.health = health;
         this.watchDispatcher = watchDispatcher;
         this.leaseRenewals = leaseRenewals;
@@ -293,7 +293,6 @@ public final class MemberServer implements AutoCloseable {
                             data.storage().isLost(),
                             node,
                             replica,
-                            data.bootGuard(),
                             health,
                             watchDispatcher,
                             leaseRenewals,
@@ -311,7 +310,8 @@ public final class MemberServer implements AutoCloseable {
                                     attributes::name,
                                     stop),
                             clients);
-            member.checks.start(member::onTrustChanged);
+            member.checks.start(member::followReadiness);
+            member.monitor.start();
             return member;
         } catch (StartupException refused) {
             watchDispatcher.close();
@@ -377,7 +377,8 @@ public final class MemberServer implements AutoCloseable {
                         quota::effectiveBytes,
                         config.requestBytesMax(),
                         config.readMode(),
-                        config.maxClusterVersion()),
+                        config.maxClusterVersion(),
+                        Duration.ofMillis(config.electionMillis())),
                 new TimeoutClassifier(() -> node.members().voters(), connected),
                 counters,
                 checker,
@@ -509,9 +510,7 @@ public final class MemberServer implements AutoCloseable {
     public boolean awaitReady(Consumer<String> progress) {
         long lastLogNanos = System.nanoTime();
         while (!closing.get()) {
-            if (tryLinearizableRead()
-                    && publisher.publish()
-                    && replica.trust() == StoreTrust.TRUSTED) {
+            if (tryLinearizableRead() && publisher.publish() && replica.readiness().admitsCalls()) {
                 publisher.start();
                 versionLog.start();
                 scrubber.start();
@@ -523,15 +522,12 @@ public final class MemberServer implements AutoCloseable {
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
+                Readiness state = replica.readiness().current();
                 String message =
-                        replica.hasCaughtUp() && replica.trust() != StoreTrust.TRUSTED
-                                ? NotReadyMessage.of(replica.trust())
-                                : NotReadyMessage.of(
-                                                replica.status(),
-                                                replica.stats(),
-                                                bootGuard,
-                                                replica.counters().snapshotLoad())
-                                        + NotReadyMessage.describeRepairs(node.metrics());
+                        "not ready to serve client requests yet: "
+                                + (state.isReady()
+                                        ? "its name and client URLs are not published"
+                                        : state.reason());
                 LOG.log(Level.INFO, message);
                 progress.accept(message);
             }
@@ -540,15 +536,15 @@ public final class MemberServer implements AutoCloseable {
         return false;
     }
 
-    private void onTrustChanged() {
-        if (replica.trust() != StoreTrust.TRUSTED) {
+    private void followReadiness() {
+        if (!replica.readiness().admitsCalls()) {
             services.abortCallsThatReadTheStore();
         }
         updateHealth();
     }
 
     private synchronized void updateHealth() {
-        health.setServing(ready && !closing.get() && replica.trust() == StoreTrust.TRUSTED);
+        health.setServing(ready && !closing.get() && replica.readiness().admitsCalls());
     }
 
     private boolean tryLinearizableRead() {
@@ -608,6 +604,7 @@ public final class MemberServer implements AutoCloseable {
         if (closing.getAndSet(true)) {
             return;
         }
+        monitor.close();
         updateHealth();
         transferLeadership();
         watchDispatcher.close();

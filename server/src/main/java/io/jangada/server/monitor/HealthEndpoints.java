@@ -1,7 +1,9 @@
 package io.jangada.server.monitor;
 
-import io.jangada.database.consistency.StoreTrust;
+import com.google.gson.JsonPrimitive;
+
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
@@ -79,21 +81,27 @@ public final class HealthEndpoints {
      * With {@code serializable=true}, only the alarm counts.
      */
     private void health(HttpExchange exchange, RequestTarget target) {
+        Readiness state = replica.readiness().current();
         if (replica.isCorrupt() && !target.parameter("exclude").contains("CORRUPT")) {
             respondHealth(exchange, "ALARM CORRUPT");
         } else if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
             respondHealth(exchange, "ALARM NOSPACE");
         } else if (target.parameter("serializable").indexOf("true") == 0) {
             respondHealth(exchange, "");
-        } else if (replica.leader() == null) {
+        } else if (state.cause() == Readiness.Cause.NO_LEADER) {
             respondHealth(exchange, "RAFT NO LEADER");
-        } else if (replica.trust() == StoreTrust.UNCHECKED) {
-            respondHealth(exchange, "RANGE ERROR:" + EtcdError.BEHIND.text());
+        } else if (!isReadyBesidesAlarm(state)) {
+            respondHealth(exchange, "NOT READY: " + state.reason());
         } else {
             afterRead(readError ->
-                    respondHealth(
-                            exchange, readError == null ? "" : "RANGE ERROR:" + readError.text()));
+                    respondHealth(exchange, readError == null ? "" : "RANGE ERROR:" + readError));
         }
+    }
+
+    /** The CORRUPT alarm has a check of its own, which a probe can exclude. */
+    private boolean isReadyBesidesAlarm(Readiness state) {
+        return state.isReady()
+                || (state.cause() == Readiness.Cause.UNVERIFIED && replica.isCorrupt());
     }
 
     private void respondHealth(HttpExchange exchange, String reason) {
@@ -101,7 +109,11 @@ public final class HealthEndpoints {
         exchange.respond(
                 reason.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 HttpExchange.JSON,
-                "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":\"" + reason + "\"}");
+                "{\"health\":\""
+                        + reason.isEmpty()
+                        + "\",\"reason\":"
+                        + new JsonPrimitive(reason)
+                        + "}");
     }
 
     private static void version(HttpExchange exchange) {
@@ -139,7 +151,7 @@ public final class HealthEndpoints {
             String probe,
             List<String> names,
             boolean verbose,
-            @Nullable EtcdError readError) {
+            @Nullable String readError) {
         StringBuilder text = new StringBuilder();
         boolean healthy = true;
         for (String name : names) {
@@ -160,16 +172,15 @@ public final class HealthEndpoints {
         }
     }
 
-    private @Nullable String failure(String probe, String name, @Nullable EtcdError readError) {
+    private @Nullable String failure(String probe, String name, @Nullable String readError) {
         return switch (name) {
-            case LINEARIZABLE_READ -> readError == null ? null : readError.text();
+            case LINEARIZABLE_READ -> readError;
             // A member that is catching up is alive: restarting it would only set it back.
-            case SERIALIZABLE_READ ->
-                    probe.equals(READYZ)
-                                    && (!replica.hasCaughtUp()
-                                            || replica.trust() == StoreTrust.UNCHECKED)
-                            ? EtcdError.BEHIND.text()
-                            : null;
+            case SERIALIZABLE_READ -> {
+                Readiness state = replica.readiness().current();
+                boolean served = isReadyBesidesAlarm(state) || replica.readiness().admitsCalls();
+                yield served || !probe.equals(READYZ) ? null : state.reason();
+            }
             case DATA_CORRUPTION -> replica.isCorrupt() ? "alarm activated: CORRUPT" : null;
             case NON_LEARNER ->
                     replica.memberView().isLearner(replica.self())
@@ -179,13 +190,25 @@ public final class HealthEndpoints {
         };
     }
 
-    /** Calls {@code handler} after a linearizable read has succeeded or failed. */
-    private void afterRead(Consumer<@Nullable EtcdError> handler) {
+    /**
+     * Calls {@code handler} with why a linearizable read fails, or with null. The read waits out an
+     * election.
+     */
+    private void afterRead(Consumer<@Nullable String> handler) {
+        Readiness state = replica.readiness().current();
+        boolean electing =
+                replica.readiness().admitsCalls()
+                        && replica.readiness().isAboutToServe()
+                        && !replica.readiness().isQuorumLost();
+        if (!isReadyBesidesAlarm(state) && !electing) {
+            handler.accept(state.reason());
+            return;
+        }
         replica.read(outcome ->
                 handler.accept(
                         switch (outcome) {
                             case ReadOutcome.Ready _ -> null;
-                            case ReadOutcome.Refused(Reason why) -> EtcdError.of(why);
+                            case ReadOutcome.Refused(Reason why) -> EtcdError.of(why).text();
                         }));
     }
 }

@@ -9,6 +9,7 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.LocalFallback;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
@@ -30,6 +31,7 @@ final class LoginHandler {
     private final Supplier<AuthStore> auth;
     private final AuthTokens tokens;
     private final PasswordHasher passwords;
+    private final LocalFallback fallback;
     private final LoginBackoff backoff = new LoginBackoff(System::nanoTime);
 
     LoginHandler(
@@ -41,6 +43,7 @@ final class LoginHandler {
         this.auth = auth;
         this.tokens = tokens;
         this.passwords = passwords;
+        this.fallback = new LocalFallback(executor.replica());
     }
 
     /** Called on the call's event loop. */
@@ -90,8 +93,11 @@ final class LoginHandler {
                         call.eventLoop()
                                 .schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
             } else {
-                executor.replica()
-                        .read(read -> passwords.submit(call, out, () -> authenticate(read)));
+                fallback.readOrFallBack(
+                        LocalFallback.LOGIN,
+                        call,
+                        read -> passwords.submit(call, out, () -> authenticate(read)),
+                        () -> passwords.submit(call, out, () -> authenticate(null)));
             }
         }
 
@@ -101,8 +107,10 @@ final class LoginHandler {
             proceedAfter(0);
         }
 
-        /** Checks the password. Runs on a password thread. */
-        private void authenticate(ReadOutcome read) {
+        /**
+         * Checks the password. Runs on a password thread. {@code read} is null without a quorum.
+         */
+        private void authenticate(@Nullable ReadOutcome read) {
             if (read instanceof ReadOutcome.Refused(Reason reason)) {
                 throw EtcdError.of(reason).exception();
             }
@@ -115,9 +123,21 @@ final class LoginHandler {
             AuthStore.State state = auth.get().state();
             StatusRuntimeException refusal = checkPassword(state);
             if (refusal != null) {
-                throw refusal;
+                // While a quorum may exist, its members know the current users better.
+                boolean certain = read != null || executor.replica().readiness().isQuorumLost();
+                throw certain ? refusal : EtcdError.BEHIND.exception();
             }
-            issueToken(state);
+            if (read == null) {
+                issueLocalToken(state);
+            } else {
+                issueToken(state);
+            }
+        }
+
+        private void issueLocalToken(AuthStore.State state) {
+            call.dismissClient(); // If it has other endpoints, its next login should go there.
+            out.onNext(response(tokens.local().issue(user, passwordHash(state, user))));
+            out.onCompleted();
         }
 
         /**

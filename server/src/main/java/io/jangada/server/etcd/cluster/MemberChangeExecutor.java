@@ -63,8 +63,13 @@ public final class MemberChangeExecutor {
             replica.read(outcome -> {
                 switch (outcome) {
                     case ReadOutcome.Ready _ -> propose(replica.memberView().members());
+                    // An earlier attempt may have taken effect, so the client must not repeat it.
                     case ReadOutcome.Refused(Reason reason) ->
-                            callback.accept(null, EtcdError.of(reason));
+                            callback.accept(
+                                    null,
+                                    proposed && reason == Reason.BEHIND
+                                            ? EtcdError.TIMED_OUT
+                                            : EtcdError.of(reason));
                 }
             });
         }

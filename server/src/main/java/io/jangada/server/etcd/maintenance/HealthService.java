@@ -50,7 +50,11 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
 
     /** Sets whether this server reports that it is serving, and notifies the watchers. */
     public void setServing(boolean serving) {
-        status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        ServingStatus next = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        if (next == status) {
+            return;
+        }
+        status = next;
         for (HealthWatcher watcher : copyOfWatchers()) {
             watcher.loop.execute(watcher::sendIfChanged);
         }

@@ -25,10 +25,10 @@ import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.internal.StatusVersions;
-import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
+import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Refusal;
@@ -109,8 +109,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                                         .toFields());
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
-        } else if (!replica.hasCaughtUp() || replica.trust() == StoreTrust.UNCHECKED) {
-            answer.addErrors(EtcdError.BEHIND.text());
+        }
+        Readiness readiness = replica.readiness().current();
+        if (!readiness.isReady() && replica.readiness().turnsClientsAway()) {
+            answer.addErrors("not ready: " + readiness.reason());
         }
         if (replica.isFull()) {
             // The trailing space is part of etcd's text, which operators match in full.

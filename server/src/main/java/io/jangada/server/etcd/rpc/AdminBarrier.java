@@ -14,15 +14,19 @@ import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 
+import java.util.function.Consumer;
+
 /**
  * Makes an administrative call wait for a linearizable read before its token and its rights are
  * checked. A member that lags or is cut off may not know yet that authentication was enabled, a
- * role revoked or a password changed.
+ * role revoked or a password changed. Without a quorum, a backup and a hash go on with the users of
+ * this store; see {@link LocalFallback}.
  *
  * <p>Reads and writes of keys need no such barrier: they carry the revision of the users and roles
  * that their token was checked against, and are authorized by the state that they read or change.
  */
 public final class AdminBarrier implements ServerInterceptor {
+    private static final System.Logger LOG = System.getLogger(AdminBarrier.class.getName());
     private static final String AUTH = AuthGrpc.SERVICE_NAME + "/";
     private static final String LOGIN = AuthGrpc.getAuthenticateMethod().getFullMethodName();
     private static final String COMPACT = KVGrpc.getCompactMethod().getFullMethodName();
@@ -34,9 +38,11 @@ public final class AdminBarrier implements ServerInterceptor {
     private static final int MESSAGES_REQUESTED = 2;
 
     private final Replica replica;
+    private final LocalFallback fallback;
 
     public AdminBarrier(Replica replica) {
         this.replica = replica;
+        this.fallback = new LocalFallback(replica);
     }
 
     private static boolean isAdministrative(String method) {
@@ -52,7 +58,8 @@ public final class AdminBarrier implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (!isAdministrative(call.getMethodDescriptor().getFullMethodName())) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (!isAdministrative(method)) {
             return next.startCall(call, metadata);
         }
         HeldCall<Q> held = new HeldCall<>(call);
@@ -77,7 +84,26 @@ public final class AdminBarrier implements ServerInterceptor {
             }
 
             private void awaitCurrentState() {
-                replica.read(outcome -> held.onEventLoop(() -> proceed(outcome)));
+                Consumer<ReadOutcome> onRead = outcome -> held.onEventLoop(() -> proceed(outcome));
+                if (LocalFallback.isBackupOrHash(method)) {
+                    fallback.readOrFallBack(
+                            method,
+                            CallContext.current(),
+                            onRead,
+                            () -> held.onEventLoop(this::proceedLocally));
+                } else {
+                    replica.read(onRead);
+                }
+            }
+
+            private void proceedLocally() {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "this member reaches no quorum, and handles a request for a %s with its own store at revision %s; the data may be stale"
+                                .formatted(
+                                        method.equals(LocalFallback.BACKUP) ? "backup" : "hash",
+                                        replica.store().revision()));
+                held.resume(() -> next.startCall(call, metadata));
             }
 
             private void proceed(ReadOutcome outcome) {

@@ -1,15 +1,18 @@
 package io.jangada.server.etcd.rpc;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.LocalTokens;
 import io.jangada.tls.Names;
 
 import org.jspecify.annotations.Nullable;
@@ -101,6 +104,9 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                 context.callerSource = () -> new Caller(name, auth.get().revision());
             }
         }
+        if (token != null && LocalTokens.isLocal(token) && auth.get().isEnabled()) {
+            return startWithLocalToken(call, metadata, next, token);
+        }
         if (token != null) {
             context.callerSource = () -> tokens.caller(token);
             if (auth.get().isEnabled()
@@ -127,6 +133,43 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         return next.startCall(call, metadata);
     }
 
+    /** A local token is good for a backup, a hash and the status. Other calls need a new login. */
+    private <Q, A> ServerCall.Listener<Q> startWithLocalToken(
+            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next, String token) {
+        CallContext context = CallContext.current();
+        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+        CallerSource source = () -> tokens.local().caller(token, auth.get().state());
+        boolean issuedHere = source.caller() != null;
+        if (issuedHere
+                && (LocalFallback.isBackupOrHash(method.getFullMethodName())
+                        || ignoresToken(call))) {
+            context.callerSource = source;
+            return next.startCall(call, metadata);
+        }
+        context.callerSource = () -> null;
+        if (context.clientKind() == ClientKind.GO && !method.getType().clientSendsOneMessage()) {
+            // An invalid token would end its watches. After this it logs in and opens a new stream.
+            call.close(
+                    Status.UNAVAILABLE.withDescription(
+                            "the token is from a login without a quorum"),
+                    new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        if (!issuedHere || !isTokenRejected(call, token)) {
+            return startIfTokenValid(call, metadata, next, token);
+        }
+        // Another login helps only once there is a quorum.
+        HeldCall<Q> held = new HeldCall<>(call);
+        linearizableRead.accept(outcome -> {
+            EtcdError error =
+                    outcome instanceof ReadOutcome.Refused(Reason reason)
+                            ? EtcdError.of(reason)
+                            : EtcdError.INVALID_TOKEN;
+            held.onEventLoop(() -> held.reject(error));
+        });
+        return held;
+    }
+
     private <Q, A> ServerCall.Listener<Q> startIfTokenValid(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next, String token) {
         return isTokenRejected(call, token)
@@ -136,7 +179,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
 
     /** Status and health must not wait for a login that this member has not applied. */
     private static boolean ignoresToken(ServerCall<?, ?> call) {
-        return CatchUpGate.isAlwaysServed(call)
+        return ReadinessGate.isAlwaysServed(call)
                 && OPEN_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
     }
 

@@ -85,6 +85,14 @@ public abstract class CallContext {
         return false;
     }
 
+    /** Returns how the client reacts to errors. */
+    public ClientKind clientKind() {
+        return ClientKind.OTHER;
+    }
+
+    /** Makes a gRPC client reconnect, so that it prefers its other endpoints. Thread-safe. */
+    public void dismissClient() {}
+
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public abstract boolean hasEnded();
 

@@ -51,6 +51,18 @@ public final class ExchangeCallContext extends CallContext {
     }
 
     @Override
+    public ClientKind clientKind() {
+        return json ? ClientKind.OTHER : ClientKind.of(exchange);
+    }
+
+    @Override
+    public void dismissClient() {
+        if (clientKind() != ClientKind.OTHER) {
+            exchange.runInOrder(exchange::dismissClient);
+        }
+    }
+
+    @Override
     public boolean hasEnded() {
         return exchange.hasEnded();
     }

@@ -60,8 +60,9 @@ public final class RootGate implements ServerInterceptor {
         String method = call.getMethodDescriptor().getFullMethodName();
         EtcdError refusal = check(method, AuthenticationInterceptor.caller(CallContext.current()));
         if (refusal != null) {
-            // Before it has caught up, a member does not know its users.
-            return (caughtUp.getAsBoolean() ? refusal : EtcdError.BEHIND).reject(call);
+            // Only these calls get here before the member has loaded its users.
+            boolean known = caughtUp.getAsBoolean() || !ReadinessGate.isAlwaysServed(call);
+            return (known ? refusal : EtcdError.BEHIND).reject(call);
         }
         return next.startCall(call, metadata);
     }

@@ -83,6 +83,7 @@ public final class AuthTokens {
     private final InstantSource wallClock;
     private final long ttlNanos;
     private final SecureRandom random = new SecureRandom();
+    private final LocalTokens local;
 
     /** The simple tokens by their suffix, the log index, which is not secret. */
     private final Map<String, SimpleToken> tokensByIndex = new ConcurrentHashMap<>();
@@ -118,6 +119,12 @@ public final class AuthTokens {
         this.clock = clock;
         this.wallClock = wallClock;
         this.ttlNanos = ttl.toNanos();
+        this.local = new LocalTokens(random, clock, ttlNanos);
+    }
+
+    /** Returns the tokens of logins without a quorum, which {@link #caller} does not accept. */
+    public LocalTokens local() {
+        return local;
     }
 
     /** Returns a log entry that gives {@code user} a new token. */

@@ -92,7 +92,7 @@ public enum EtcdError {
     UNHEALTHY(Status.Code.UNAVAILABLE, "unhealthy cluster"),
     CORRUPT(Status.Code.DATA_LOSS, "corrupt cluster"),
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
-    /** Not in etcd, which lets the client wait. etcd's clients retry a read on another member. */
+    /** Not in etcd. Clients repeat even a write after it, so the call must have had no effect. */
     BEHIND(Status.Code.UNAVAILABLE, "this member is behind, nothing was done"),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),

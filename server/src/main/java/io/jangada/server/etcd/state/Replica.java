@@ -68,6 +68,7 @@ public final class Replica {
     private final TimeoutClassifier timeoutClassifier;
     private final ServerCounters counters;
     private final ConsistencyChecker checker;
+    private final ServerReadiness readiness;
     private final ServerId self;
     private final long clusterId;
 
@@ -81,7 +82,11 @@ public final class Replica {
      * @param maxClusterVersion the highest cluster version that this member allows
      */
     public record ReplicaSettings(
-            LongSupplier quotaBytes, int commandBytesMax, ReadMode reads, int maxClusterVersion) {}
+            LongSupplier quotaBytes,
+            int commandBytesMax,
+            ReadMode reads,
+            int maxClusterVersion,
+            Duration electionTimeout) {}
 
     /**
      * @param store supplies the current store, which is replaced when the node restores a snapshot
@@ -107,6 +112,13 @@ public final class Replica {
         this.counters = counters;
         this.self = node.status().self();
         this.clusterId = clusterId;
+        this.readiness =
+                new ServerReadiness(
+                        node,
+                        checker::trust,
+                        counters.snapshotLoad(),
+                        () -> timeoutClassifier.isConnectedToQuorum(self, System.nanoTime()),
+                        settings.electionTimeout());
     }
 
     /** Proposes a command without a caller; see {@link #propose(Caller, Command, Consumer)}. */
@@ -207,6 +219,10 @@ public final class Replica {
     /** Whether the store has everything that was acknowledged before this member started. */
     public boolean hasCaughtUp() {
         return node.hasCaughtUp();
+    }
+
+    public ServerReadiness readiness() {
+        return readiness;
     }
 
     /** The member serves clients only while this is {@link StoreTrust#TRUSTED}. */

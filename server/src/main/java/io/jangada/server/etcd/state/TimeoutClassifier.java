@@ -48,7 +48,7 @@ public final class TimeoutClassifier {
         return reached ? EtcdError.TIMED_OUT : EtcdError.CONNECTION_LOST;
     }
 
-    private boolean isConnectedToQuorum(ServerId self, long startNanos) {
+    boolean isConnectedToQuorum(ServerId self, long startNanos) {
         Collection<ServerId> members = voters.get();
         long reached =
                 members.stream()

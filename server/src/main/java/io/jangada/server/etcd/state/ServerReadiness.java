@@ -1,0 +1,127 @@
+package io.jangada.server.etcd.state;
+
+import io.jangada.database.consistency.StoreTrust;
+import io.jangada.node.Node;
+import io.jangada.node.Readiness;
+import io.jangada.node.Readiness.Cause;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The node's {@link Readiness} together with the trust in the store, and how long it has lasted.
+ * Calls, health checks, the console and the log all read it here. Thread-safe.
+ */
+public final class ServerReadiness {
+    /** An election with one split vote, or a short catch-up, usually ends within this many. */
+    private static final int GRACE_ELECTION_TIMEOUTS = 3;
+
+    private record Observation(Cause cause, long causeNanos, boolean hasLeader, long leaderNanos) {}
+
+    private final Node<?> node;
+    private final Supplier<StoreTrust> trust;
+    private final SnapshotLoadProgress load;
+    private final BooleanSupplier connectedToQuorum;
+    private final long graceNanos;
+    private volatile Observation last;
+
+    public ServerReadiness(
+            Node<?> node,
+            Supplier<StoreTrust> trust,
+            SnapshotLoadProgress load,
+            BooleanSupplier connectedToQuorum,
+            Duration electionTimeout) {
+        this.node = node;
+        this.trust = trust;
+        this.load = load;
+        this.connectedToQuorum = connectedToQuorum;
+        this.graceNanos = GRACE_ELECTION_TIMEOUTS * electionTimeout.toNanos();
+        long now = System.nanoTime();
+        this.last = new Observation(Cause.NONE, now, true, now);
+    }
+
+    public Readiness current() {
+        Readiness state = node.readiness();
+        StoreTrust store = trust.get();
+        if (store != StoreTrust.TRUSTED && hasUsableState(state)) {
+            return Readiness.notReady(
+                    Cause.UNVERIFIED,
+                    store == StoreTrust.UNCHECKED
+                            ? "the members are comparing their stores"
+                            : "the CORRUPT alarm is raised until a majority of the voters has the"
+                                    + " same store as this member");
+        }
+        String loading = state.isReady() ? null : load.describe();
+        return loading == null
+                ? state
+                : Readiness.notReady(state.cause(), state.reason() + "; " + loading);
+    }
+
+    /**
+     * Whether calls reach their services. As in etcd, a member that has caught up once goes on with
+     * watches and serializable reads while it has no leader or lags.
+     */
+    public boolean admitsCalls() {
+        return hasUsableState(node.readiness()) && trust.get() == StoreTrust.TRUSTED;
+    }
+
+    private boolean hasUsableState(Readiness state) {
+        return state.isReady()
+                || ((state.cause() == Cause.NO_LEADER || state.cause() == Cause.BEHIND)
+                        && node.hasCaughtUp());
+    }
+
+    /** Whether this member rejects writes at once, so that clients are better off elsewhere. */
+    public boolean turnsClientsAway() {
+        return !admitsCalls() || node.readiness().cause() == Cause.BEHIND;
+    }
+
+    /** Like {@link #current}, and notes since when it holds. One thread calls it regularly. */
+    public Readiness observe() {
+        Readiness state = current();
+        boolean hasLeader = node.status().leader() != null;
+        Observation before = last;
+        long now = System.nanoTime();
+        last =
+                new Observation(
+                        state.cause(),
+                        state.cause() == before.cause() ? before.causeNanos() : now,
+                        hasLeader,
+                        hasLeader == before.hasLeader() ? before.leaderNanos() : now);
+        return state;
+    }
+
+    /** How long a state that usually passes by itself is expected to last at most. */
+    public long graceNanos() {
+        return graceNanos;
+    }
+
+    /** Whether the member is in a step of an ordinary start that has not outlasted the grace. */
+    public boolean isAboutToServe() {
+        Cause cause = current().cause();
+        Observation seen = last;
+        boolean passes =
+                cause == Cause.NO_LEADER
+                        || cause == Cause.CATCHING_UP
+                        || (cause == Cause.UNVERIFIED && trust.get() == StoreTrust.UNCHECKED);
+        return passes
+                && (cause != seen.cause() || System.nanoTime() - seen.causeNanos() < graceNanos);
+    }
+
+    /**
+     * Whether this member lacks a leader for another reason than an election. One that has just
+     * started waits out the grace, because its peers may not have connected yet.
+     */
+    public boolean isQuorumLost() {
+        Observation seen = last;
+        return node.readiness().cause() == Cause.NO_LEADER
+                && ((!seen.hasLeader() && System.nanoTime() - seen.leaderNanos() >= graceNanos)
+                        || (node.hasCaughtUp() && !connectedToQuorum.getAsBoolean()));
+    }
+
+    /** See {@link Node#loadLocalState}. */
+    public Readiness loadLocalState() {
+        return node.loadLocalState();
+    }
+}
