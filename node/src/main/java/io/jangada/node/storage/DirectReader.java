@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -28,7 +29,10 @@ final class DirectReader {
         }
     }
 
-    /** Like {@link Disk#read}, but returns -1 if the JDK or the file system lacks direct I/O. */
+    /**
+     * Like {@link Disk#read}, but returns -1 if the JDK or the file system lacks direct I/O, or the
+     * thread is interrupted.
+     */
     synchronized int read(Path file, long position, ByteBuffer target) throws IOException {
         FileChannel channel = open(file);
         if (channel == null) {
@@ -53,6 +57,9 @@ final class DirectReader {
                 at += count;
             }
             return (int) (at - position);
+        } catch (ClosedByInterruptException interrupted) {
+            target.position(start);
+            return -1;
         } catch (IOException failure) {
             // Some file systems accept the option and then reject the read. The JDK reports EINVAL
             // only in the message.

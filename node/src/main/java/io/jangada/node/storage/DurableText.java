@@ -1,8 +1,6 @@
 package io.jangada.node.storage;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,18 +24,15 @@ public final class DurableText {
     public static void write(Path file, String text) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Path directory = file.toAbsolutePath().resolveSibling("");
-        try (FileChannel channel =
-                FileChannel.open(
+        try (UninterruptibleFile channel =
+                UninterruptibleFile.open(
                         fresh,
                         Set.of(
                                 StandardOpenOption.CREATE,
                                 StandardOpenOption.WRITE,
                                 StandardOpenOption.TRUNCATE_EXISTING),
                         FileDisk.ownerOnly(directory, "rw-------"))) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
+            channel.writeFully(0, StandardCharsets.UTF_8.encode(text));
             channel.force(true);
         }
         Files.move(
@@ -47,7 +42,7 @@ public final class DurableText {
 
     /** Fsyncs {@code directory}, which makes its entries durable. */
     public static void force(Path directory) throws IOException {
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (UninterruptibleFile names = UninterruptibleFile.openToRead(directory)) {
             names.force(true);
         }
     }

@@ -5,15 +5,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -30,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * A {@link Disk} backed by a directory of the file system. All operations run on the calling
- * thread. Never interrupt a calling thread: the JDK would close the file channel for all threads.
+ * thread. An interrupt does not affect them, and stays set.
  *
  * <p>On POSIX file systems, the files and the directory are accessible only to their owner.
  */
@@ -56,7 +53,7 @@ public final class FileDisk implements Disk {
     /**
      * Open files. Concurrent because all lanes share the map, although they use different files.
      */
-    private final Map<String, FileChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, UninterruptibleFile> channels = new ConcurrentHashMap<>();
 
     /**
      * The directories that this process has locked, with their owners. The operating system
@@ -70,7 +67,8 @@ public final class FileDisk implements Disk {
     /**
      * The held lock. {@code fileKey} identifies the lock file, so that a replacement is detected.
      */
-    private record HeldLock(FileChannel channel, @Nullable Object fileKey, ByteBuffer owner) {}
+    private record HeldLock(
+            UninterruptibleFile channel, @Nullable Object fileKey, ByteBuffer owner) {}
 
     private FileDisk(Path directory, FileAttribute<?>[] attributes) {
         this.directory = directory;
@@ -156,7 +154,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
-        return readFully(channel(file), position, target);
+        return channel(file).readFully(position, target);
     }
 
     @Override
@@ -165,31 +163,18 @@ public final class FileDisk implements Disk {
         return count >= 0 ? count : read(file, position, target);
     }
 
-    /** Reads until {@code target} is full or the file ends; returns the number of bytes read. */
-    static int readFully(FileChannel channel, long position, ByteBuffer target) throws IOException {
-        int total = 0;
-        while (target.hasRemaining()) {
-            int count = channel.read(target, position + total);
-            if (count < 0) {
-                break;
-            }
-            total += count;
-        }
-        return total;
-    }
-
     @Override
     public void create(String file, long bytes) throws IOException {
         closeChannel(file);
         requireFreeSpace(file, bytes);
-        FileChannel channel =
-                FileChannel.open(directory.resolve(file), CREATE_OR_REPLACE, attributes);
+        UninterruptibleFile channel =
+                UninterruptibleFile.open(directory.resolve(file), CREATE_OR_REPLACE, attributes);
         channels.put(file, channel);
         ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(bytes, ZERO_BUFFER_BYTES));
         try {
             for (long position = 0; position < bytes; position += zeros.limit()) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - position));
-                writeFully(channel, position, zeros);
+                channel.writeFully(position, zeros);
             }
         } catch (IOException failure) {
             throw classify(failure);
@@ -221,17 +206,9 @@ public final class FileDisk implements Disk {
     @Override
     public void write(String file, long position, ByteBuffer bytes) throws IOException {
         try {
-            writeFully(channel(file), position, bytes);
+            channel(file).writeFully(position, bytes);
         } catch (IOException failure) {
             throw classify(failure);
-        }
-    }
-
-    private static void writeFully(FileChannel channel, long position, ByteBuffer bytes)
-            throws IOException {
-        long at = position;
-        while (bytes.hasRemaining()) {
-            at += channel.write(bytes, at);
         }
     }
 
@@ -250,7 +227,7 @@ public final class FileDisk implements Disk {
     }
 
     private static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (UninterruptibleFile channel = UninterruptibleFile.openToRead(directory)) {
             channel.force(true);
         }
     }
@@ -301,8 +278,8 @@ public final class FileDisk implements Disk {
 
     private HeldLock acquireLock(String owner) throws IOException {
         Path file = directory.resolve(LOCK);
-        FileChannel channel =
-                FileChannel.open(
+        UninterruptibleFile channel =
+                UninterruptibleFile.open(
                         file,
                         Set.of(
                                 StandardOpenOption.READ,
@@ -311,12 +288,11 @@ public final class FileDisk implements Disk {
                         attributes);
         HeldLock taken = null;
         try {
-            FileLock held = channel.tryLock();
-            if (held == null) {
+            if (!channel.tryLock(/* shared= */ false)) {
                 throw new InUse(directory + " is in use by " + Files.readString(file).strip());
             }
             ByteBuffer text = ByteBuffer.wrap(owner.getBytes(StandardCharsets.UTF_8));
-            writeFully(channel, 0, text);
+            channel.writeFully(0, text);
             channel.truncate(text.limit());
             taken = new HeldLock(channel, fileKey(file), text.flip());
             return taken;
@@ -344,7 +320,7 @@ public final class FileDisk implements Disk {
             throw new InUse(directory + " is not locked");
         }
         ByteBuffer found = ByteBuffer.allocate(held.owner.limit() + 1);
-        int count = held.channel.read(found, 0);
+        int count = held.channel.readFully(0, found);
         if (count != held.owner.limit() || !found.flip().equals(held.owner.slice())) {
             throw new InUse(directory + ": the lock file now names another owner");
         }
@@ -367,9 +343,9 @@ public final class FileDisk implements Disk {
     private void execute(Operation operation) throws IOException {
         switch (operation) {
             case Operation.Write(String file, List<Piece> pieces) -> {
-                FileChannel channel = channel(file);
+                UninterruptibleFile channel = channel(file);
                 for (Piece piece : pieces) {
-                    writeFully(channel, piece.position(), piece.bytes());
+                    channel.writeFully(piece.position(), piece.bytes());
                 }
                 // The file was preallocated and its size fsynced, so fdatasync is enough.
                 channel.force(false);
@@ -381,7 +357,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void close() throws IOException {
-        for (FileChannel channel : channels.values()) {
+        for (UninterruptibleFile channel : channels.values()) {
             channel.close();
         }
         channels.clear();
@@ -393,13 +369,11 @@ public final class FileDisk implements Disk {
         }
     }
 
-    private FileChannel channel(String file) throws IOException {
-        FileChannel channel = channels.get(file);
+    private UninterruptibleFile channel(String file) throws IOException {
+        UninterruptibleFile channel = channels.get(file);
         if (channel == null) {
-            channel =
-                    FileChannel.open(
-                            directory.resolve(file), (Set<? extends OpenOption>) OPEN_EXISTING);
-            FileChannel other = channels.putIfAbsent(file, channel);
+            channel = UninterruptibleFile.open(directory.resolve(file), OPEN_EXISTING);
+            UninterruptibleFile other = channels.putIfAbsent(file, channel);
             if (other != null) {
                 channel.close();
                 return other;
@@ -409,7 +383,7 @@ public final class FileDisk implements Disk {
     }
 
     private void closeChannel(String file) throws IOException {
-        FileChannel channel = channels.remove(file);
+        UninterruptibleFile channel = channels.remove(file);
         if (channel != null) {
             channel.close();
         }

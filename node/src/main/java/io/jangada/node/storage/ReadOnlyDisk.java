@@ -2,11 +2,8 @@ package io.jangada.node.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +19,7 @@ public final class ReadOnlyDisk implements Disk {
 
     private final Path directory;
     private final ObjIntConsumer<String> watcher;
-    private final Map<String, FileChannel> channels = new TreeMap<>();
+    private final Map<String, UninterruptibleFile> channels = new TreeMap<>();
 
     private ReadOnlyDisk(Path directory, ObjIntConsumer<String> watcher) {
         this.directory = directory;
@@ -50,7 +47,7 @@ public final class ReadOnlyDisk implements Disk {
 
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
-        int total = FileDisk.readFully(channel(file), position, target);
+        int total = channel(file).readFully(position, target);
         watcher.accept(file, total);
         return total;
     }
@@ -68,8 +65,7 @@ public final class ReadOnlyDisk implements Disk {
         }
         Path file = directory.resolve(FileDisk.LOCK);
         if (Files.exists(file)) {
-            FileLock held = channel(FileDisk.LOCK).tryLock(0, Long.MAX_VALUE, true);
-            if (held == null) {
+            if (!channel(FileDisk.LOCK).tryLock(/* shared= */ true)) {
                 throw new InUse(directory + " is in use by " + Files.readString(file).strip());
             }
         }
@@ -82,16 +78,16 @@ public final class ReadOnlyDisk implements Disk {
 
     @Override
     public void close() throws IOException {
-        for (FileChannel channel : channels.values()) {
+        for (UninterruptibleFile channel : channels.values()) {
             channel.close();
         }
         channels.clear();
     }
 
-    private FileChannel channel(String file) throws IOException {
-        FileChannel channel = channels.get(file);
+    private UninterruptibleFile channel(String file) throws IOException {
+        UninterruptibleFile channel = channels.get(file);
         if (channel == null) {
-            channel = FileChannel.open(directory.resolve(file), StandardOpenOption.READ);
+            channel = UninterruptibleFile.openToRead(directory.resolve(file));
             channels.put(file, channel);
         }
         return channel;
