@@ -22,6 +22,7 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.RaftStepper;
 import io.jangada.node.internal.session.SessionReply;
@@ -566,7 +567,7 @@ public final class Member<R> {
         return clock.now() + toNanos(timeout);
     }
 
-    private static long toNanos(Duration timeout) {
+    static long toNanos(Duration timeout) {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout must be positive, was " + timeout);
         }
@@ -734,6 +735,19 @@ public final class Member<R> {
                 return applier.patience(usual);
             }
         };
+    }
+
+    RequestWatchdog newWatchdog() {
+        return new RequestWatchdog(
+                clock,
+                config.requestTimeout(),
+                proposals,
+                reads,
+                List.of(
+                        queries.queue(),
+                        indexWaiters.queue(),
+                        applier.backups().queue(),
+                        driver.snapshotRequests().queue()));
     }
 
     /** See {@link Applier#flushMachine}. A member that has failed does not flush. */

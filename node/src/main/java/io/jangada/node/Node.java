@@ -4,6 +4,7 @@ import io.jangada.node.internal.log.ApplyStallLogger;
 import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
+import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.thread.PartThreads;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.session.RequestId;
@@ -31,6 +32,7 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,6 +83,7 @@ public final class Node<R> implements AutoCloseable {
     /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
     private static final long CLOSE_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
     private static final long FLUSH_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final Config config;
@@ -88,19 +91,30 @@ public final class Node<R> implements AutoCloseable {
     private final Transport transport;
     private final PartThreads threads;
     private final AsyncLogger log;
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final RequestWatchdog watchdog;
+
+    /** Apart from the other threads, because it runs until they have ended. */
+    private final PartThreads watchdogThread;
+
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile boolean closeTimedOut;
 
     private Node(
             Config config,
             Member<R> member,
             Transport transport,
             PartThreads threads,
+            RequestWatchdog watchdog,
             AsyncLogger log) {
         this.config = config;
         this.member = member;
         this.transport = transport;
         this.threads = threads;
         this.log = log;
+        this.watchdog = watchdog;
+        this.watchdogThread = new PartThreads("jangada-" + config.self(), member::fail);
+        watchdogThread.start("watchdog", watchdog, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
     }
 
     /**
@@ -288,8 +302,10 @@ public final class Node<R> implements AutoCloseable {
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
         // batch.
         WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
-        threads.start("raft", append.deferDuring(member.driver()), driver, config.tick());
-        Node<R> node = new Node<>(config, member, transport, threads, log);
+        RequestWatchdog watchdog = member.newWatchdog();
+        threads.start(
+                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
+        Node<R> node = new Node<>(config, member, transport, threads, watchdog, log);
         try {
             transport.start(member.receiver());
         } catch (RuntimeException failure) {
@@ -640,7 +656,7 @@ public final class Node<R> implements AutoCloseable {
      * @param expected the configuration that must be in effect, usually from {@link #members}
      */
     public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
-        return member.changeMembers(expected, next);
+        return watchdog.track(member.changeMembers(expected, next), ChangeOutcome.Unknown::new);
     }
 
     /**
@@ -650,7 +666,7 @@ public final class Node<R> implements AutoCloseable {
      * @param to the voter that should lead, or null for the responsive voter with the longest log
      */
     public CompletableFuture<TransferOutcome> transferLeadership(@Nullable ServerId to) {
-        return member.transferLeadership(to);
+        return watchdog.track(member.transferLeadership(to), TransferOutcome.Failed::new);
     }
 
     /**
@@ -709,6 +725,11 @@ public final class Node<R> implements AutoCloseable {
      * transfer.
      */
     public void stop() {
+        stop(CLOSE_TIMEOUT);
+    }
+
+    /** Like {@link #stop()}, with the timeout for {@link #close(Duration)}. */
+    public void stop(Duration closeTimeout) {
         if (status().role() == Standing.LEADER && members().voters().size() > 1) {
             try {
                 TransferOutcome outcome =
@@ -727,7 +748,7 @@ public final class Node<R> implements AutoCloseable {
                                 + " elect a leader");
             }
         }
-        close();
+        close(closeTimeout);
     }
 
     /** Spares the next start a replay. The log has everything, so a failure loses nothing. */
@@ -735,15 +756,15 @@ public final class Node<R> implements AutoCloseable {
         try {
             BooleanSupplier flushed = member.flushMachine();
             long deadline = System.nanoTime() + CLOSE_FLUSH_NANOS;
-            while (flushed != null
-                    && !flushed.getAsBoolean()
-                    && !Thread.currentThread().isInterrupted()) {
+            while (flushed != null && !flushed.getAsBoolean()) {
                 if (System.nanoTime() - deadline >= 0) {
                     log(
                             "the state machine did not flush within 10 s; the next start applies"
                                     + " the rest again");
                     return;
                 }
+                Thread.interrupted(); // The machine may have set the flag, which would end the
+                // pause.
                 LockSupport.parkNanos(FLUSH_POLL_NANOS);
             }
         } catch (RuntimeException failure) {
@@ -766,26 +787,79 @@ public final class Node<R> implements AutoCloseable {
      *
      * <p>A second call returns at once without waiting for the first, because the first may be
      * waiting for the second caller's thread.
+     *
+     * @throws UncheckedIOException if a file cannot be closed, or if closing has not finished
+     *     within 20 seconds, usually because the state machine or a callback blocks. The member
+     *     then keeps its directory locked and finishes when that code returns; see {@link
+     *     #whenClosed}
      */
     @Override
     public void close() {
-        if (closed.getAndSet(true)) {
+        close(CLOSE_TIMEOUT);
+    }
+
+    /**
+     * Like {@link #close()}, with another limit in place of the 20 seconds.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    public void close(Duration timeout) {
+        long timeoutNanos = Member.toNanos(timeout);
+        if (closing.getAndSet(true)) {
             return;
         }
-        // Clear the interrupt flag: I/O on an interrupted thread would close the file channels.
-        boolean interrupted = Thread.interrupted();
+        Thread caller = Thread.currentThread();
+        Thread closer = threads.runAndWait("close", () -> shutDown(caller), timeoutNanos);
+        if (!closed.isDone()) {
+            closeTimedOut = true;
+            TimeoutException stuck = threads.describeStuck(closer);
+            String message =
+                    "member %s did not close within %d ms: %s; its directory stays locked until that thread returns"
+                            .formatted(config.self(), timeout.toMillis(), stuck.getMessage());
+            throw new UncheckedIOException(message, new IOException(stuck));
+        }
+        if (closed.isCompletedExceptionally()) {
+            Throwable failure = closed.exceptionNow();
+            throw failure instanceof RuntimeException thrown
+                    ? thrown
+                    : new IllegalStateException("closing the member failed", failure);
+        }
+    }
+
+    /**
+     * Returns a future that completes when {@link #close} has finished, even after its timeout. The
+     * state machine gets no more calls then, and the directory is free. If closing fails, the
+     * future fails with that exception.
+     */
+    public CompletableFuture<Void> whenClosed() {
+        return closed.copy();
+    }
+
+    private void shutDown(Thread caller) {
         try {
-            transport.close();
-            threads.stop();
-            interrupted |= Thread.interrupted();
-            flushMachine();
-            interrupted |= Thread.interrupted();
-            member.close();
-            log.flush();
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
+            watchdog.onClosing();
+            try {
+                transport.close();
+            } finally {
+                stopThreads(caller);
+                flushMachine();
+                stopThreads(caller);
+                member.close();
+                log.flush();
             }
+            closed.complete(null);
+        } catch (Throwable failure) {
+            closed.completeExceptionally(failure);
+        } finally {
+            watchdogThread.stop(caller);
+        }
+    }
+
+    /** The caller of close may be one of the threads. It is idle only for as long as it waits. */
+    private void stopThreads(Thread caller) {
+        threads.stop(caller);
+        if (closeTimedOut) {
+            threads.stop();
         }
     }
 }

@@ -12,8 +12,9 @@ import io.jangada.raft.ServerId;
  * last state is {@code noLeader}.
  *
  * <p>The Raft thread makes the calls, one at a time and in order; once that thread has ended, the
- * caller of {@link Node#close} or {@link Node#addListener} does. A method must be short and must
- * never block, or the member misses its heartbeats. An exception is logged and otherwise ignored.
+ * thread that closes the member or the caller of {@link Node#addListener} does. A method must be
+ * short and must never block, or the member misses its heartbeats. An exception is logged and
+ * otherwise ignored.
  */
 public interface NodeListener {
     /**

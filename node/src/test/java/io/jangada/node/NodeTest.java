@@ -58,7 +58,7 @@ class NodeTest {
         CompletableFuture<Void> closed =
                 fatal.thenRun(() -> {
                     other.start();
-                    while (other.getState() != Thread.State.WAITING) {
+                    while (other.getState() != Thread.State.TIMED_WAITING) {
                         Thread.onSpinWait();
                     }
                     node.close();

@@ -62,7 +62,7 @@ public final class SnapshotRequests {
         return request.future;
     }
 
-    DeadlineQueue<?> queue() {
+    public DeadlineQueue<?> queue() {
         return queue;
     }
 

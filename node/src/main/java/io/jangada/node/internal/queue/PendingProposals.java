@@ -292,7 +292,28 @@ public final class PendingProposals<R> {
         synchronized (this) {
             undelivered.removeIf(pending -> pending.deadline <= now && late.add(pending));
         }
-        late.forEach(pending -> pending.future.complete(new Outcome.Refused<>(why)));
+        fail(late, why);
+    }
+
+    /** Answers the callers whose deadline has passed, and leaves their proposals pending. */
+    void abandon(long now, Reason why) {
+        List<PendingProposal<R>> late;
+        synchronized (this) {
+            late =
+                    byAge.stream()
+                            .filter(pending -> !pending.done && pending.deadline <= now)
+                            .toList();
+        }
+        fail(late, why);
+        failUndelivered(now, why);
+    }
+
+    private void fail(List<PendingProposal<R>> late, Reason why) {
+        for (PendingProposal<R> pending : late) {
+            if (!pending.future.isDone()) { // Completing it again would run its waiting callbacks.
+                pending.future.complete(new Outcome.Refused<>(why));
+            }
+        }
     }
 
     private boolean isPending(long sequence) {

@@ -6,7 +6,9 @@ import io.jangada.node.Reason;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -50,6 +52,10 @@ public final class PendingReads {
             new EnumMap<>(ReadMode.class);
     private final EnumMap<ReadMode, List<CompletableFuture<ReadOutcome>>> newDirectReads =
             new EnumMap<>(ReadMode.class);
+
+    /** The batches that were taken and are not complete yet. */
+    private final Set<ReadBatch> taken = new LinkedHashSet<>();
+
     private int count;
     private boolean stopped;
 
@@ -120,6 +126,7 @@ public final class PendingReads {
                     new ReadBatch(ReadMode.READ_INDEX, newWithoutApply, deadline, false, false));
             newWithoutApply = new ArrayList<>();
         }
+        taken.addAll(batches);
         return batches;
     }
 
@@ -129,6 +136,26 @@ public final class PendingReads {
             count -= batch.reads.size();
         }
         batch.reads.forEach(read -> read.complete(outcome));
+        synchronized (this) {
+            taken.remove(batch);
+        }
+    }
+
+    /** Fails the reads that the driver has not taken yet. */
+    void failNew(Reason why) {
+        take(Long.MAX_VALUE).forEach(batch -> complete(batch, new ReadOutcome.Refused(why)));
+    }
+
+    /** Answers the callers whose deadline has passed. The owner of a batch still completes it. */
+    void abandon(long now, Reason why) {
+        List<ReadBatch> late;
+        synchronized (this) {
+            late = taken.stream().filter(batch -> batch.deadline <= now).toList();
+        }
+        late.stream()
+                .flatMap(batch -> batch.reads.stream())
+                .filter(read -> !read.isDone())
+                .forEach(read -> read.complete(new ReadOutcome.Refused(why)));
     }
 
     /**

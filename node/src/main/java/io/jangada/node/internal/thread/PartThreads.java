@@ -4,14 +4,16 @@ import io.jangada.node.Part;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
  * Runs each {@link Part} of a member on its own daemon thread. No other class in this module starts
- * threads. The threads are never interrupted, because an interrupt would close the file channel
- * that a thread is writing.
+ * threads. The threads are never interrupted, because an interrupt could close a file channel of
+ * the state machine.
  */
 public final class PartThreads {
     private static final long REPORT_RETRY_NANOS = 10_000_000;
@@ -82,17 +84,58 @@ public final class PartThreads {
 
     /** Lets every thread finish its turn, and joins all of them except the calling thread. */
     public void stop() {
+        stop(Thread.currentThread());
+    }
+
+    /** Like {@link #stop()}, on behalf of a thread that waits for the caller and is not joined. */
+    public void stop(Thread waiting) {
         stopped = true;
         signals.forEach(WakeSignal::run);
         threads.forEach(LockSupport::unpark); // The caller may be in a turn that defers a signal.
-        boolean interrupted = false;
         for (Thread thread : threads) {
-            while (!thread.equals(Thread.currentThread()) && thread.isAlive()) {
-                try {
-                    thread.join();
-                } catch (InterruptedException interruption) {
-                    interrupted = true;
-                }
+            if (!thread.equals(waiting)) {
+                join(thread, Long.MAX_VALUE);
+            }
+        }
+    }
+
+    /**
+     * Runs {@code task} on a new thread, and returns that once it has ended or the time is over.
+     */
+    public Thread runAndWait(String name, Runnable task, long waitNanos) {
+        Thread thread = new Thread(task, namePrefix + "-" + name);
+        thread.setDaemon(true);
+        thread.start();
+        join(thread, waitNanos);
+        return thread;
+    }
+
+    /**
+     * Returns an exception with the name and the stack of the thread that holds up {@code closer}.
+     */
+    public TimeoutException describeStuck(Thread closer) {
+        Thread stuck =
+                threads.stream()
+                        .filter(thread ->
+                                thread.isAlive() && !thread.equals(Thread.currentThread()))
+                        .findFirst()
+                        .orElse(closer);
+        TimeoutException where =
+                new TimeoutException("the thread " + stuck.getName() + " is still running");
+        where.setStackTrace(stuck.getStackTrace());
+        return where;
+    }
+
+    private static void join(Thread thread, long waitNanos) {
+        long startNanos = System.nanoTime();
+        boolean interrupted = false;
+        for (long left = waitNanos;
+                left > 0 && thread.isAlive();
+                left = waitNanos - (System.nanoTime() - startNanos)) {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(thread, left);
+            } catch (InterruptedException interruption) {
+                interrupted = true;
             }
         }
         if (interrupted) {

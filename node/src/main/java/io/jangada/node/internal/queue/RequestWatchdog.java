@@ -1,0 +1,104 @@
+package io.jangada.node.internal.queue;
+
+import io.jangada.node.Clock;
+import io.jangada.node.Part;
+import io.jangada.node.Reason;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Ends the waits of callers when the driver cannot: a listener or a callback blocks the Raft
+ * thread, or that thread has ended and closing waits for the state machine. It only completes
+ * futures, so a proposal may still be applied.
+ */
+public final class RequestWatchdog implements Part {
+    /** The time between two turns. */
+    public static final long PERIOD_NANOS = 1_000_000_000L;
+
+    private final Clock clock;
+    private final long requestTimeoutNanos;
+    private final PendingProposals<?> proposals;
+    private final PendingReads reads;
+    private final List<DeadlineQueue<?>> queues;
+    private final Set<Consumer<Reason>> tracked = ConcurrentHashMap.newKeySet();
+    private volatile boolean driverTurned = true;
+    private volatile boolean closing;
+    private long driverSeenAtNanos;
+
+    public RequestWatchdog(
+            Clock clock,
+            long requestTimeoutNanos,
+            PendingProposals<?> proposals,
+            PendingReads reads,
+            List<DeadlineQueue<?>> queues) {
+        this.clock = clock;
+        this.requestTimeoutNanos = requestTimeoutNanos;
+        this.proposals = proposals;
+        this.reads = reads;
+        this.queues = queues;
+        this.driverSeenAtNanos = clock.now();
+    }
+
+    /** Returns the part to run in place of {@code driver}. */
+    public Part watch(Part driver) {
+        return new Part() {
+            @Override
+            public boolean turn() {
+                if (!driverTurned) {
+                    driverTurned = true;
+                }
+                return driver.turn();
+            }
+
+            @Override
+            public long patience(long usualNanos) {
+                return driver.patience(usualNanos);
+            }
+        };
+    }
+
+    /** Covers a request that only the driver holds, and returns it. Any thread. */
+    public <O> CompletableFuture<O> track(
+            CompletableFuture<O> request, Function<Reason, O> failure) {
+        Consumer<Reason> fail = why -> request.complete(failure.apply(why));
+        tracked.add(fail);
+        var unused = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
+        return request;
+    }
+
+    /** Announces that the driver is about to end. Any thread. */
+    public void onClosing() {
+        closing = true;
+    }
+
+    @Override
+    public boolean turn() {
+        long now = clock.now();
+        if (driverTurned) {
+            driverTurned = false;
+            // The driver has failed such reads, unless one's callback holds up the rest of its
+            // batch.
+            reads.abandon(driverSeenAtNanos - PERIOD_NANOS, Reason.TIMED_OUT);
+            driverSeenAtNanos = now;
+        } else if (closing) {
+            queues.forEach(DeadlineQueue::stop);
+            abandon(Long.MAX_VALUE, Reason.STOPPED);
+        } else if (now - driverSeenAtNanos >= requestTimeoutNanos) {
+            queues.forEach(queue -> queue.expire(now));
+            abandon(now, Reason.TIMED_OUT);
+        }
+        return false;
+    }
+
+    private void abandon(long now, Reason why) {
+        proposals.abandon(now, why);
+        reads.failNew(why);
+        reads.abandon(now, why);
+        List.copyOf(tracked).forEach(fail -> fail.accept(why));
+    }
+}
