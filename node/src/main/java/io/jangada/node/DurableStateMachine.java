@@ -91,6 +91,27 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     }
 
     /**
+     * Describes stored data that cannot be read, for the log; null if there is none. The member
+     * keeps applying and serving, sends no snapshot, and restores a peer's snapshot once a peer has
+     * an intact one. That needs cluster version 2. Report only damage that fails a read, and never
+     * gives a wrong answer. This is called after each {@link #maintain}, so it must be cheap, and
+     * must return null again after a restore.
+     */
+    default @Nullable String damage() {
+        return null;
+    }
+
+    /**
+     * Whether {@code thrown}, from a call on the apply thread, means that the call needed damaged
+     * data. The member then does not stop: it votes and replicates, refuses requests with {@link
+     * Reason#BEHIND}, and applies and commits nothing until it has restored a peer's snapshot. The
+     * command may be left half applied.
+     */
+    default boolean isCausedByDamage(Throwable thrown) {
+        return false;
+    }
+
+    /**
      * Starts restoring a snapshot that was taken at the given {@linkplain ClusterVersion cluster
      * version}. The member calls this in place of {@link #restorer()}. Until the {@link #commit}
      * after {@link Loader#end} is durable, a crash must leave either the old state or the new one,

@@ -65,7 +65,8 @@ public final class Applier<R> implements Part {
 
     private record Rebase(Snapshot checkpoint) implements Work {}
 
-    private record Restore(SnapshotChunkQueue chunks) implements Work {}
+    /** {@code bytesBefore} is the value of {@link #queuedBytes} when it was queued. */
+    private record Restore(SnapshotChunkQueue chunks, long bytesBefore) implements Work {}
 
     private record WaitingRead(long readIndex, PendingReads.ReadBatch batch) {}
 
@@ -163,6 +164,13 @@ public final class Applier<R> implements Part {
 
     private long duplicates;
 
+    private final MachineDamage damage;
+
+    /** The payload bytes ever queued, which the driver owns, and those reported as done. */
+    private long queuedBytes;
+
+    private long reportedBytes;
+
     /** Whether the current batch has an entry other than a whole command of the application. */
     private boolean batchConcernsDriver;
 
@@ -193,6 +201,7 @@ public final class Applier<R> implements Part {
             this.checkpointer = null;
             this.sessions = new SessionApplier<>(machine, state.sessions());
         }
+        this.damage = new MachineDamage(durable == null ? null : durable.machine());
         this.proposals = proposals;
         this.reads = reads;
         this.self = self;
@@ -210,6 +219,9 @@ public final class Applier<R> implements Part {
     public void apply(long first, List<Payload> payloads, LongUnaryOperator termAt) {
         long[] terms = new long[durable == null ? 0 : payloads.size()];
         Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
+        for (Payload payload : payloads) {
+            queuedBytes += payload.size();
+        }
         enqueue(new EntryBatch(first, payloads, index -> terms[(int) (index - first)]));
     }
 
@@ -236,7 +248,16 @@ public final class Applier<R> implements Part {
     /** Queues a restore from the snapshot that the given queue delivers. Driver thread. */
     public void restore(SnapshotChunkQueue chunks) {
         pendingRestores.incrementAndGet();
-        enqueue(new Restore(chunks));
+        enqueue(new Restore(chunks, queuedBytes));
+    }
+
+    /** Whether a restore is queued or running. Any thread. */
+    public boolean hasPendingRestore() {
+        return pendingRestores.get() > 0;
+    }
+
+    public MachineDamage damage() {
+        return damage;
     }
 
     public void wake() {
@@ -270,7 +291,7 @@ public final class Applier<R> implements Part {
 
     /** Completes {@code batch} as soon as {@code readIndex} is applied. Driver thread. */
     public void read(long readIndex, PendingReads.ReadBatch batch) {
-        boolean direct = batch.direct && pendingRestores.get() == 0;
+        boolean direct = batch.direct && pendingRestores.get() == 0 && !damage.isHalted();
         long published = lastApplied;
         if (direct && readIndex <= published && !failed && coversStoredState(published)) {
             reads.complete(batch, new ReadOutcome.Ready(published));
@@ -304,7 +325,12 @@ public final class Applier<R> implements Part {
      * only, between two turns.
      */
     boolean isStateReadable() {
-        return restorer == null && !failed && !stopped && !isReplaying();
+        return isStateWhole() && !failed && !stopped && !isReplaying();
+    }
+
+    /** Whether the state is that between two batches. */
+    private boolean isStateWhole() {
+        return restorer == null && !damage.isHalted();
     }
 
     private boolean isReplaying() {
@@ -316,7 +342,7 @@ public final class Applier<R> implements Part {
      * or null if there is nothing to flush or no room for it.
      */
     public @Nullable BooleanSupplier flushMachine() {
-        if (durable == null || failed || restorer != null || !durable.machine().isDurable()) {
+        if (durable == null || failed || !isStateWhole() || !durable.machine().isDurable()) {
             return null;
         }
         if (isDiskFull()) {
@@ -378,6 +404,10 @@ public final class Applier<R> implements Part {
                 worked = true;
                 cutShort = isTurnOver() && !queue.isEmpty();
             }
+            if (damage.isHalted()) {
+                backups.serve(lastApplied, true);
+                return worked;
+            }
             if (restorer == null) {
                 takeRequestedSnapshots();
             }
@@ -385,9 +415,14 @@ public final class Applier<R> implements Part {
             if (restorer == null && !stopped && !cutShort) {
                 setActivity(Activity.MAINTAINING, lastApplied);
                 worked |= machine.maintain();
+                damage.poll();
                 worked |= takeCheckpoints();
             }
         } catch (RuntimeException | VirtualMachineError thrown) {
+            if (activity != Activity.LOADING && damage.tryHalt(thrown)) {
+                cutShort = false;
+                return true;
+            }
             failed = true;
             recordFailure(thrown);
             String what = activity.text + " " + activityIndex + " failed: " + describe(thrown);
@@ -438,11 +473,14 @@ public final class Applier<R> implements Part {
     private boolean step() {
         return switch (queue.peek()) {
             case null -> false;
+            case EntryBatch ignored when damage.isHalted() -> discardIfSuperseded();
             case EntryBatch ignored -> {
                 applyBatch();
                 yield !stopped;
             }
-            case Restore(SnapshotChunkQueue chunks) -> restoreNextChunk(chunks);
+            case Restore(SnapshotChunkQueue chunks, long bytesBefore) ->
+                    restoreNextChunk(chunks, bytesBefore);
+            case Rebase ignored when damage.isHalted() -> false;
             case Rebase(Snapshot checkpoint) -> {
                 captureRebase(checkpoint);
                 yield true;
@@ -465,6 +503,17 @@ public final class Applier<R> implements Part {
                                 checkpoint.lastIncludedIndex(), checkpoint.lastIncludedTerm()));
     }
 
+    /** An entry that cannot be applied is passed only by a snapshot that contains it. */
+    private boolean discardIfSuperseded() {
+        if (queue.stream().noneMatch(Restore.class::isInstance)) {
+            return false;
+        }
+        while (queue.peek() instanceof EntryBatch) {
+            queue.remove();
+        }
+        return true;
+    }
+
     private boolean takeCheckpoints() {
         setActivity(Activity.SNAPSHOTTING, lastApplied);
         return checkpointer != null && checkpointer.turn(lastApplied);
@@ -479,7 +528,7 @@ public final class Applier<R> implements Part {
         return version -> loader;
     }
 
-    private boolean restoreNextChunk(SnapshotChunkQueue chunks) {
+    private boolean restoreNextChunk(SnapshotChunkQueue chunks, long bytesBefore) {
         setActivity(Activity.LOADING, chunks.index());
         if (restorer == null) {
             Loader envelope =
@@ -516,9 +565,11 @@ public final class Applier<R> implements Part {
         proposals.onSnapshotRestored(deduplication.highestSequence(self, boot));
         machine.applied(chunks.index());
         lastApplied = chunks.index();
+        damage.onRestored();
         pendingRestores.decrementAndGet();
         publishOwnFragment();
-        inbox.report(new DriverInbox.EntriesApplied(lastApplied, 0));
+        inbox.report(new DriverInbox.EntriesApplied(lastApplied, bytesBefore - reportedBytes));
+        reportedBytes = bytesBefore;
         return true;
     }
 
@@ -563,12 +614,18 @@ public final class Applier<R> implements Part {
     private void applyBatch() {
         List<Completion<R>> completions = new ArrayList<>();
         boolean published = false;
+        Reason unpublished = Reason.STOPPED;
         try {
             published = applyAndPublish(completions);
+        } catch (RuntimeException thrown) {
+            if (!damage.tryHalt(thrown)) {
+                throw thrown;
+            }
+            unpublished = Reason.TIMED_OUT; // The member goes on, and the outcome is unknown here.
         } finally {
             for (Completion<R> completion : completions) {
                 if (!published) {
-                    completion.pending().future.complete(new Outcome.Refused<>(Reason.STOPPED));
+                    completion.pending().future.complete(new Outcome.Refused<>(unpublished));
                 }
                 if (!published || !completion.deliver().getAsBoolean()) {
                     release(completion.result());
@@ -626,6 +683,7 @@ public final class Applier<R> implements Part {
         snapshotBytes = machine.snapshotBytes() + state.sessions().snapshotBytes();
         lastApplied = index;
         publishOwnFragment();
+        reportedBytes += bytes;
         DriverInbox.EntriesApplied applied = new DriverInbox.EntriesApplied(index, bytes);
         if (batchConcernsDriver || proposals.isAnyOvertaken()) {
             inbox.report(applied);

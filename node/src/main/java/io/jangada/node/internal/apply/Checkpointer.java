@@ -71,7 +71,10 @@ public final class Checkpointer {
                 capture(lastApplied);
             }
             // On a full disk the capture could wait for a flush, and reads with it.
-            if (exportRequested && !machine.isDiskFull() && guard.hasRoom()) {
+            if (exportRequested
+                    && !machine.isDiskFull()
+                    && guard.hasRoom()
+                    && machine.damage() == null) {
                 exportRequested = false;
                 captureExport(lastApplied);
             }

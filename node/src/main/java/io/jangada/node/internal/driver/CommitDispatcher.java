@@ -38,6 +38,9 @@ final class CommitDispatcher<R> {
     /** Whether the state machine lacks the state that the next entry applies to. */
     private boolean paused;
 
+    /** Whether the state machine has to stay behind a snapshot that will replace its state. */
+    private boolean held;
+
     /**
      * The number of snapshots that have replaced log entries. It identifies outdated disk reads.
      */
@@ -86,6 +89,10 @@ final class CommitDispatcher<R> {
         dispatchedIndex = index;
     }
 
+    void setHeld(boolean hold) {
+        held = hold;
+    }
+
     /** The last index that the applier was given, as an entry or in a snapshot. */
     long dispatchedIndex() {
         return dispatchedIndex;
@@ -107,6 +114,7 @@ final class CommitDispatcher<R> {
     void dispatch(long durableIndex) {
         while (!fetching
                 && !paused
+                && !held
                 && dispatchedIndex < commitIndex
                 && unappliedBytes < config.applyBytesMax()) {
             long first = dispatchedIndex + 1;

@@ -219,7 +219,9 @@ public final class Driver<R> implements Part {
                                 snapshots,
                                 commitDispatcher,
                                 this::step,
-                                this::stepRepair),
+                                this::stepRepair,
+                                applier,
+                                () -> proposeEmptyEntry(dependencies.boot())),
                         config.core().electionTimeoutMin());
         this.progress =
                 new ProgressCoordinator(dependencies, sender, repairs::isBlocked, lastTickNanos);
@@ -391,7 +393,8 @@ public final class Driver<R> implements Part {
             reviewPromotions(now);
             expireSessions(now);
             snapshots.tick(now, raft, this::step);
-            if (lagDetector.update(now, raft.status(), raft.durableTerm())) {
+            if (lagDetector.update(now, raft.status(), raft.durableTerm())
+                    || repairs.isApplyPaused()) {
                 failReads(Reason.BEHIND);
             }
         }
@@ -477,6 +480,12 @@ public final class Driver<R> implements Part {
 
     private void refusePromotion(long ticket) {
         membershipChanges.onRejected(ticket, Refusal.NOT_CAUGHT_UP, raft.durableTerm());
+    }
+
+    /** Every member drops a command with the sequence number 0, which a follower may forward. */
+    private void proposeEmptyEntry(long boot) {
+        boolean unused =
+                proposeNodeCommand(new ProposalId(config.self(), boot, 0).wrap(Bytes.EMPTY));
     }
 
     /** Steps the core, unless the input is a membership change that adds an unusable member. */
@@ -991,7 +1000,7 @@ public final class Driver<R> implements Part {
 
     /** Whether this member lags so far that clients should use another one. */
     public boolean isBehind() {
-        return lagDetector.isLagging() || isRefused();
+        return lagDetector.isLagging() || repairs.isReplacingState() || isRefused();
     }
 
     /** Whether the cluster refuses this member's data directory. Any thread. */

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.repair.RepairCodec;
 import io.jangada.node.internal.repair.RepairMessage;
@@ -52,6 +53,8 @@ public final class RepairCoordinator {
     private final LogRepairer repairer;
     private final RepairResponder responder;
     private final SnapshotRequester requester;
+    private final RepairTurnExchange turns;
+    private final StateRepairer state;
     private final long electionTimeoutNanos;
 
     /** The manifest of a lost snapshot, until the core has been given it or another snapshot. */
@@ -73,7 +76,9 @@ public final class RepairCoordinator {
             SnapshotCoordinator<?> snapshots,
             CommitDispatcher<?> dispatcher,
             Consumer<Input> step,
-            Consumer<RepairInput> stepRepair) {}
+            Consumer<RepairInput> stepRepair,
+            Applier<?> applier,
+            Runnable proposeEmptyEntry) {}
 
     /** Measures for how long a condition has held without a break. */
     private static final class Stopwatch {
@@ -103,6 +108,8 @@ public final class RepairCoordinator {
         this.responder =
                 new RepairResponder(raft, journal, inbox, damaged, peers, parts.readmission);
         this.requester = new SnapshotRequester(raft, peers, snapshots, repairer, retryNanos);
+        this.turns = new RepairTurnExchange(peers, electionTimeoutNanos);
+        this.state = new StateRepairer(parts, requester, turns, electionTimeoutNanos);
         this.lostSnapshot = journal.lostSnapshot();
         journal.recoveredDamage().forEach(damaged::add);
     }
@@ -151,11 +158,13 @@ public final class RepairCoordinator {
             case RepairMessage.SnapshotRequest(long minIndex) ->
                     peers.send(
                             from,
-                            isStateLost()
+                            isStateLost() || state.isDamaged()
                                     ? new RepairMessage.SnapshotResponse(null, false)
-                                    : snapshots.offerForRepair(minIndex, raft, now));
+                                    : snapshots.offerForRepair(from, minIndex, raft, now));
             case RepairMessage.SnapshotResponse response ->
                     requester.onResponse(from, message.term(), response);
+            case RepairMessage.TurnRequest() -> turns.onRequest(from, now);
+            case RepairMessage.TurnResponse response -> turns.onResponse(from, response);
             case null -> {}
         }
         return true;
@@ -214,7 +223,8 @@ public final class RepairCoordinator {
         repairer.update(now, dispatcher.dispatchedIndex());
         RepairAttempt attempt = repairer.attempt();
         boolean overdue = attempt != null && now - attempt.startedNanos >= electionTimeoutNanos;
-        snapshots.needSnapshotFor(attempt != null && overdue ? workAround(attempt, now) : 0);
+        long neededByLog = attempt != null && overdue ? workAround(attempt, now) : 0;
+        snapshots.needSnapshotFor(Math.max(neededByLog, state.update(now)));
         stopIfHopeless(attempt, now);
         requester.update(now);
     }
@@ -316,20 +326,43 @@ public final class RepairCoordinator {
 
     /** Whether this member cannot apply its log until it is repaired. */
     boolean isBlocked() {
-        return snapshots.isStateLost() || damaged.firstAfter(dispatcher.dispatchedIndex()) != null;
+        return snapshots.isStateLost()
+                || state.isOutOfService()
+                || damaged.firstAfter(dispatcher.dispatchedIndex()) != null;
     }
 
     /** Whether another member would make a better leader. */
     boolean shouldHandOver(long now) {
         RepairAttempt attempt = repairer.attempt();
-        return snapshots.isStateLost() || (attempt != null && isStuck(attempt, now));
+        return snapshots.isStateLost()
+                || state.isOutOfService()
+                || (attempt != null && isStuck(attempt, now));
     }
 
     /** Called at each tick. Returns whether this member has led for too long without a repair. */
     boolean checkLeadershipFutile(boolean isLeader, long now) {
-        boolean blocked = isLeader && isBlocked() && !requester.isPromised();
+        boolean blocked =
+                isLeader
+                        && isBlocked()
+                        && !requester.isPromised()
+                        && !(state.isHalted() && peers.others().isEmpty());
         return blockedLeadership.elapsedNanos(blocked, now)
                 >= GIVE_UP_TIMEOUTS * electionTimeoutNanos;
+    }
+
+    /** Whether the member refuses requests until its damaged state is replaced. Any thread. */
+    public boolean isReplacingState() {
+        return state.isOutOfService();
+    }
+
+    /** Whether that is because it cannot apply its next entry. Any thread. */
+    public boolean isWaitingForRepair() {
+        return state.isHalted();
+    }
+
+    /** Whether the member applies nothing until then, so that reads would wait in vain. */
+    boolean isApplyPaused() {
+        return state.isPaused();
     }
 
     /** The entries that are damaged now. */

@@ -153,6 +153,10 @@ final class SnapshotCoordinator<R> {
         return submittedWrites > completedWrites + worker.discardedWrites();
     }
 
+    SnapshotWorker worker() {
+        return worker;
+    }
+
     SnapshotRequests requests() {
         return requests;
     }
@@ -452,7 +456,7 @@ final class SnapshotCoordinator<R> {
     }
 
     /** Responds to a peer that needs a snapshot that includes {@code minIndex}. */
-    SnapshotResponse offerForRepair(long minIndex, Raft raft, long now) {
+    SnapshotResponse offerForRepair(ServerId peer, long minIndex, Raft raft, long now) {
         Status status = raft.status();
         // The response carries the durable term, which must be one that has committed the snapshot.
         if (status.lastApplied() < Math.max(1, minIndex)
@@ -460,7 +464,7 @@ final class SnapshotCoordinator<R> {
             return new SnapshotResponse(null, false);
         }
         if (transfers != null && isDurable()) {
-            return new SnapshotResponse(transfers.offerForRepair(minIndex, now), true);
+            return new SnapshotResponse(transfers.offerForRepair(peer, minIndex, now), true);
         }
         long index = status.snapshotIndex();
         if (index >= Math.max(1, minIndex) && !replacingCorrupt) {

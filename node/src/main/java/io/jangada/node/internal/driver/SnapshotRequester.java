@@ -39,6 +39,11 @@ final class SnapshotRequester {
 
     private long waits;
 
+    /** See {@link #probe}. */
+    private long probeIndex;
+
+    private boolean offered;
+
     SnapshotRequester(
             Raft raft,
             RepairPeers peers,
@@ -57,8 +62,25 @@ final class SnapshotRequester {
         return promised;
     }
 
+    /** Asks for an offer that includes {@code index}, without downloading it; 0 ends that. */
+    void probe(long index) {
+        probeIndex = index;
+    }
+
+    /** A peer offers a snapshot only after it has read all of it. */
+    StateReplacement.Source source() {
+        if (!promised) {
+            return StateReplacement.Source.NONE;
+        }
+        return offered ? StateReplacement.Source.VERIFIED : StateReplacement.Source.PREPARING;
+    }
+
+    private long requestedIndex() {
+        return snapshots.neededIndex() > 0 ? snapshots.neededIndex() : probeIndex;
+    }
+
     void update(long now) {
-        if (snapshots.neededIndex() == 0) {
+        if (requestedIndex() == 0) {
             source = null;
             promised = false;
             return;
@@ -75,7 +97,7 @@ final class SnapshotRequester {
         if (source != null) {
             askedNanos = now;
             requestsLeft--;
-            peers.send(source, new SnapshotRequest(snapshots.neededIndex()));
+            peers.send(source, new SnapshotRequest(requestedIndex()));
         }
     }
 
@@ -92,12 +114,13 @@ final class SnapshotRequester {
     }
 
     void onResponse(ServerId from, long term, SnapshotResponse response) {
-        if (!from.equals(source) || snapshots.neededIndex() == 0) {
+        if (!from.equals(source) || requestedIndex() == 0) {
             return;
         }
         Snapshot offer = response.offer();
         promised = offer != null || response.preparing();
-        if (offer != null && mayDownload(offer, term)) {
+        offered = offer != null;
+        if (offer != null && snapshots.neededIndex() > 0 && mayDownload(offer, term)) {
             snapshots.fetch(new Output.FetchSnapshot(from, offer));
         } else if (promised && ++waits > waitsMax) {
             waitsMax *= 2;

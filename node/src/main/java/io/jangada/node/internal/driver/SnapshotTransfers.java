@@ -63,10 +63,8 @@ final class SnapshotTransfers {
     private final SnapshotBackoff backoff;
     private final TreeMap<ServerId, Transfer> transfers = new TreeMap<>();
 
-    /** Whether a peer has asked for the export to repair its state, and when it last did. */
-    private boolean requestedForRepair;
-
-    private long requestedAtNanos;
+    /** The peers that have asked for the export to repair their state, and when they last did. */
+    private final TreeMap<ServerId, Long> repairRequests = new TreeMap<>();
 
     private boolean capturing;
     private long captureNotBeforeNanos;
@@ -109,15 +107,15 @@ final class SnapshotTransfers {
      * Like {@link #offer}, for a peer that has asked for a snapshot that includes {@code minIndex}.
      * This member need not lead.
      */
-    @Nullable Snapshot offerForRepair(long minIndex, long now) {
+    @Nullable Snapshot offerForRepair(ServerId peer, long minIndex, long now) {
+        repairRequests.remove(peer);
         if (export != null && export.lastIncludedIndex() < minIndex) {
             if (isExportNeeded()) {
                 return null; // Another member is using it.
             }
             release();
         }
-        requestedForRepair = true;
-        requestedAtNanos = now;
+        repairRequests.put(peer, now);
         return exportIfReady(now);
     }
 
@@ -154,7 +152,7 @@ final class SnapshotTransfers {
                     Level.WARNING,
                     "a follower needs a snapshot and cannot catch up, because the state machine"
                             + " returned null instead of one");
-        } else if ((transfers.isEmpty() && !requestedForRepair)
+        } else if ((transfers.isEmpty() && repairRequests.isEmpty())
                 || index == 0
                 || index < raft.status().firstLogIndex() - 1) {
             image.close();
@@ -217,7 +215,7 @@ final class SnapshotTransfers {
 
     /** Ends the transfers that are complete or abandoned, and releases an export that is no use. */
     void tick(long now, Raft raft) {
-        requestedForRepair &= now - requestedAtNanos < UNUSED_NANOS;
+        repairRequests.values().removeIf(then -> now - then >= UNUSED_NANOS);
         if (transfers.isEmpty() && export == null) {
             return;
         }
@@ -266,7 +264,7 @@ final class SnapshotTransfers {
     }
 
     private boolean isExportNeeded() {
-        return requestedForRepair
+        return !repairRequests.isEmpty()
                 || transfers.values().stream().anyMatch(transfer -> transfer.needsSnapshot);
     }
 

@@ -6,6 +6,8 @@ import io.jangada.node.internal.repair.RepairMessage.EntryRequest;
 import io.jangada.node.internal.repair.RepairMessage.EntryResponse;
 import io.jangada.node.internal.repair.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.repair.RepairMessage.SnapshotResponse;
+import io.jangada.node.internal.repair.RepairMessage.TurnRequest;
+import io.jangada.node.internal.repair.RepairMessage.TurnResponse;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
@@ -33,6 +35,8 @@ public final class RepairCodec {
     private static final byte ENTRY_RESPONSE = 2;
     private static final byte SNAPSHOT_REQUEST = 3;
     private static final byte SNAPSHOT_RESPONSE = 4;
+    private static final byte TURN_REQUEST = 16;
+    private static final byte TURN_RESPONSE = 17;
 
     private RepairCodec() {}
 
@@ -58,6 +62,9 @@ public final class RepairCodec {
             case EntryResponse response -> encodeEntries(response);
             case SnapshotRequest(long minIndex) -> start(SNAPSHOT_REQUEST, 8).putLong(minIndex);
             case SnapshotResponse response -> encodeOffer(response);
+            case TurnRequest() -> start(TURN_REQUEST, 0);
+            case TurnResponse(boolean granted) ->
+                    start(TURN_RESPONSE, 1).put((byte) (granted ? 1 : 0));
         };
     }
 
@@ -102,6 +109,8 @@ public final class RepairCodec {
                         case ENTRY_RESPONSE -> decodeEntries(from);
                         case SNAPSHOT_REQUEST -> new SnapshotRequest(from.getLong());
                         case SNAPSHOT_RESPONSE -> decodeOffer(from);
+                        case TURN_REQUEST -> new TurnRequest();
+                        case TURN_RESPONSE -> new TurnResponse(from.get() != 0);
                         default -> null;
                     };
             return from.hasRemaining() ? null : message;

@@ -35,6 +35,12 @@ public sealed interface RepairMessage {
      */
     record SnapshotResponse(@Nullable Snapshot offer, boolean preparing) implements RepairMessage {}
 
+    /** Asks the leader for the turn to replace a damaged state, or renews it. */
+    record TurnRequest() implements RepairMessage {}
+
+    /** Says whether the requester has the turn. Release 0.5.0 sends no response. */
+    record TurnResponse(boolean granted) implements RepairMessage {}
+
     /** What a member has of an entry. The codes are part of the wire format. */
     enum Availability {
         INTACT(1),

@@ -120,6 +120,7 @@ public final class SnapshotWorker implements Part {
     private volatile long discardedWrites;
 
     private volatile long diskFullWrites;
+    private volatile long diskFullDownloads;
 
     /** Written by the driver. */
     private volatile boolean spaceLow;
@@ -239,6 +240,11 @@ public final class SnapshotWorker implements Part {
     /** The number of calls of {@link #write} that ran out of space. */
     public long diskFullWrites() {
         return diskFullWrites;
+    }
+
+    /** The number of downloads that ran out of space. */
+    public long diskFullDownloads() {
+        return diskFullDownloads;
     }
 
     /** The size of the newest snapshot; 0 without one. */
@@ -494,6 +500,7 @@ public final class SnapshotWorker implements Part {
             case DISK_FULL -> {
                 download = null;
                 diskFull = true;
+                diskFullDownloads = diskFullDownloads() + 1;
                 diskFullAtNanos = now;
             }
         }
