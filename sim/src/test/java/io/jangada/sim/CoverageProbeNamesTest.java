@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ final class CoverageProbeNamesTest {
 
     @Test
     void listsEveryProbeInTheSources() throws IOException {
-        List<String> found = new ArrayList<>();
+        Set<String> found = new TreeSet<>();
         try (Stream<Path> files = Files.walk(Path.of("../raft/src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 for (MatchResult hit : HIT.matcher(Files.readString(file)).results().toList()) {

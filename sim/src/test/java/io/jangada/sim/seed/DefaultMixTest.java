@@ -50,7 +50,7 @@ final class DefaultMixTest {
                         EARLY,
                         SHORTCUT,
                         "boot accepted",
-                        DurableCase.MOVED_TO_DISK.label(),
+                        DurableCase.STARTED_FROM_STORED_STATE.label(),
                         SessionCase.TABLES_COMPARED.label());
     }
 
@@ -61,7 +61,7 @@ final class DefaultMixTest {
                         EARLY,
                         SHORTCUT,
                         "boot accepted",
-                        DurableCase.MOVED_TO_DISK.label(),
+                        DurableCase.STARTED_FROM_STORED_STATE.label(),
                         SessionCase.TABLES_COMPARED.label());
     }
 
@@ -69,7 +69,7 @@ final class DefaultMixTest {
     void oldReleaseKeepsStoresOnTheHeap() {
         assertThat(run("calm variant=old-release").counts())
                 .containsKey(SHORTCUT)
-                .doesNotContainKey(DurableCase.MOVED_TO_DISK.label());
+                .doesNotContainKey(DurableCase.STARTED_FROM_STORED_STATE.label());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.jangada.sim.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.world.Features;
 import io.jangada.sim.world.World;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,9 @@ final class GrowingClusterSceneTest {
     @ParameterizedTest
     @ValueSource(longs = {5, 12})
     void onlyRemovedMemberStopsAndDoesSoAtEachStart(long seed) {
-        World.Run run = SeedRunner.run(Family.MEMBERS, seed);
+        World<?> world = Draw.scene(Family.MEMBERS, seed, SeedRunner.FAULT_PHASE_NANOS).world();
+        Features.of(world).keepOnHeap(); // A member with an engine starts without its snapshots.
+        World.Run run = world.run();
 
         assertThat(run.violation()).isNull();
         assertThat(run.coverage().of("probe start-has-lost-a-snapshot")).isPositive();
