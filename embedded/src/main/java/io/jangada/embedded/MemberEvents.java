@@ -121,6 +121,9 @@ final class MemberEvents implements NodeListener, Stop {
                         "\\(member remove \\p{XDigit}+\\) and add it again with an empty one",
                         "(removeMember) and add it with a new id and an empty directory")
                 .replace(
+                        "--initial-cluster-state existing and all members in --initial-cluster",
+                        "join")
+                .replace(
                         "start the one with the newest data with --force-new-cluster",
                         "call OfflineTools.forceNewCluster on the one with the newest data");
     }

@@ -11,6 +11,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
+import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.IncarnationFile;
 import io.jangada.transport.PeerTls;
@@ -82,7 +83,7 @@ final class MemberStarter implements Closeable {
 
     private ClusterRecord newRecord() throws IOException {
         return settings.seeds().isEmpty()
-                ? ClusterRecord.founding(settings.cluster(), self, settings.founders())
+                ? SeedClient.foundOrRejoin(settings)
                 : SeedClient.fetch(settings);
     }
 
@@ -114,7 +115,7 @@ final class MemberStarter implements Closeable {
             throws IOException {
         boolean differs =
                 stored.joined()
-                        ? !settings.founders().urls().isEmpty()
+                        ? !settings.founders().urls().isEmpty() && !isRejoinedFounder(stored)
                         : !settings.seeds().isEmpty()
                                 || (!settings.founders().urls().isEmpty()
                                         && !settings.founders().equals(stored.addresses()));
@@ -125,6 +126,13 @@ final class MemberStarter implements Closeable {
                             .formatted(
                                     stored.joined() ? "join" : "found", stored.initialCluster()));
         }
+    }
+
+    /** Whether {@link SeedClient#foundOrRejoin} can have made this record from these settings. */
+    private boolean isRejoinedFounder(ClusterRecord stored) {
+        return settings.founders().urls().size() > 1
+                && Objects.equals(
+                        settings.founders().urls().get(self), stored.addresses().urls().get(self));
     }
 
     private IOException refusal(String why) {
@@ -198,6 +206,7 @@ final class MemberStarter implements Closeable {
                                 TransportLimits.DEFAULT),
                         incarnations,
                         guard);
+        FormerMemberLookup.serve(created, cluster.name());
         if (listed) { // Seeds report only committed configurations.
             created.markAddedAt(cluster.joined() ? recovered.firstIndexWith(self) : 0);
         }

@@ -76,14 +76,15 @@ final class ClusterVersionTest {
     }
 
     @Test
-    void memberThatNeverStartedHoldsTheVersion() throws Exception {
+    void founderThatNeverStartedDoesNotHoldTheVersion() throws Exception {
         List<Integer> ports = FreePorts.free(3);
         try (TestMember first = TestMember.launch(folder, ports, 0);
                 TestMember second = TestMember.launch(folder, ports, 1)) {
             first.awaitReady();
             second.awaitReady();
-            awaitLine("the cluster version stays at 1: m2" + ID + "has not connected");
-            assertVersions(first, 1, 2);
+            awaitLine("the cluster version (is 2|rose from 1 to 2.*)");
+            first.awaitReady();
+            assertVersions(first, 2, 2);
         }
     }
 

@@ -17,7 +17,10 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Carries the {@link BootGuard}'s claims in hellos, and its rulings in trailers. Unless both
@@ -28,6 +31,9 @@ final class BootExchange {
 
     private static final Metadata.Key<byte[]> RULING_TRAILER =
             Metadata.Key.of("jangada-ruling-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    private static final Metadata.Key<byte[]> PARTNERS_HEADER =
+            Metadata.Key.of("jangada-partners-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     /** The wire code of a cause is its position here, from 1. */
     private static final List<Ruling.Cause> CAUSES =
@@ -83,6 +89,47 @@ final class BootExchange {
                 boots.refused(),
                 boots.emptyLog(),
                 boots.soleVoter());
+    }
+
+    /**
+     * Adds {@link BootGuard#partners} as the message {@code Partners} of {@code handshake.proto}.
+     */
+    void addPartners(Metadata headers) {
+        List<Long> pairs = new ArrayList<>();
+        if (guard != null) {
+            guard.partners()
+                    .forEach((id, incarnation) -> pairs.addAll(List.of(id.value(), incarnation)));
+        }
+        if (!pairs.isEmpty()) {
+            headers.put(
+                    PARTNERS_HEADER,
+                    new ProtoWriter().repeatedFixed64(1, pairs).toBytes().toArray());
+        }
+    }
+
+    static Map<ServerId, Long> partnersOf(Metadata headers) throws Malformed {
+        byte[] bytes = headers.get(PARTNERS_HEADER);
+        List<Long> pairs =
+                bytes == null ? List.of() : new ProtoReader(Bytes.copyOf(bytes)).repeatedFixed64(1);
+        Map<ServerId, Long> partners = new TreeMap<>();
+        for (int i = 0; i + 1 < pairs.size(); i += 2) {
+            if (pairs.get(i) != 0) {
+                partners.put(new ServerId(pairs.get(i)), pairs.get(i + 1));
+            }
+        }
+        return partners;
+    }
+
+    /** See {@link BootGuard#hasOtherHistory}. */
+    boolean hasOtherHistory(ServerId peer, Map<ServerId, Long> partners) {
+        return guard != null && guard.hasOtherHistory(peer, partners);
+    }
+
+    /**
+     * Whether {@code peer}, of whatever release, has accepted this member; true without a guard.
+     */
+    boolean isAcceptedBy(ServerId peer) {
+        return guard == null || guard.isAcceptedBy(peer);
     }
 
     private static boolean isCounter(long value) {

@@ -107,6 +107,7 @@ public final class GrpcTransport implements Transport {
     public synchronized void start(Receiver receiver) {
         Check.that(server == null, "the transport was already started");
         helloExchange.attach(receiver);
+        helloExchange.founding().begin();
         PeerService inbound =
                 new PeerService(
                         settings.limits(),
@@ -114,7 +115,7 @@ public final class GrpcTransport implements Transport {
                         receiver,
                         peers,
                         this::updateConnections,
-                        this::reconnectIfRefused,
+                        this::reconnectEarly,
                         this::counters,
                         warnings,
                         (from, request, callback) ->
@@ -169,13 +170,17 @@ public final class GrpcTransport implements Transport {
     }
 
     /** A peer that calls this member knows it now, for example because it was just added. */
-    private void reconnectIfRefused(ServerId peer) {
+    private void reconnectEarly(ServerId peer) {
         for (ConnectionType type : ConnectionType.values()) {
             OutboundConnection connection = connection(type, peer);
             if (connection != null) {
-                connection.reconnectIfRefused();
+                connection.reconnectEarly();
             }
         }
+    }
+
+    void setClusterToken(String token) {
+        helloExchange.setClusterToken(token);
     }
 
     private PeerCounters counters(ServerId peer) {

@@ -22,6 +22,13 @@ final class HandshakeErrors {
     private static final Pattern INCARNATION =
             Pattern.compile("incarnation of member (\\p{XDigit}+)" + DIFFERS);
 
+    private static final Pattern OTHER_CLUSTER =
+            Pattern.compile("(?:cluster id|initial cluster)" + DIFFERS);
+
+    /** The description for a caller whose log stems from another founding of this cluster. */
+    static final String OTHER_HISTORY =
+            "the two members have data from different foundings of the cluster";
+
     private static final Pattern REMOVED_AT =
             Pattern.compile(".* \\(as of committed index ([0-9]{1,18})\\)");
 
@@ -102,6 +109,14 @@ final class HandshakeErrors {
     static String otherIncarnation(ServerId member, long known, long claimed) {
         return "incarnation of member %s differs: this member has %x, the peer says %x"
                 .formatted(member, known, claimed);
+    }
+
+    static boolean isOtherCluster(String description) {
+        return OTHER_CLUSTER.matcher(description).matches();
+    }
+
+    static boolean isOtherHistory(String description) {
+        return description.equals(OTHER_HISTORY);
     }
 
     static boolean isOtherIncarnation(String description) {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -49,6 +50,10 @@ final class HelloExchange {
     private final PeerDirectory peers;
     private final Incarnations incarnations;
     private final BootExchange boots;
+    private final FoundingExchange founding;
+
+    /** See {@link FormerMemberLookup#serve}. */
+    private volatile @Nullable String clusterToken;
 
     /** The member behind this transport; null until the transport starts. */
     private volatile @Nullable Receiver member;
@@ -63,6 +68,7 @@ final class HelloExchange {
             Incarnations incarnations,
             @Nullable BootGuard bootGuard) {
         this.boots = new BootExchange(settings.self(), bootGuard);
+        this.founding = new FoundingExchange(bootGuard, peers);
         this.settings = settings;
         this.peers = peers;
         this.incarnations = incarnations;
@@ -75,6 +81,25 @@ final class HelloExchange {
 
     ServerId self() {
         return settings.self();
+    }
+
+    FoundingExchange founding() {
+        return founding;
+    }
+
+    void setClusterToken(String token) {
+        clusterToken = token;
+    }
+
+    /** Whether the request comes from the address of a member that has run in this cluster. */
+    boolean isFormerMember(PeerMessages.FormerMemberRequest request) {
+        Set<Address> addresses = Set.copyOf(Addresses.parseAll(request.peerUrls()));
+        return request.token().equals(clusterToken)
+                && !founding.hasEmptyLog()
+                && peers.configuredIds().stream()
+                        .filter(peer -> incarnations.known(peer) != 0)
+                        .anyMatch(peer ->
+                                addresses.equals(Set.copyOf(peers.configuredAddresses(peer))));
     }
 
     BootExchange boots() {
@@ -153,6 +178,7 @@ final class HelloExchange {
                         boots.ownBoots());
         Metadata headers = new Metadata();
         headers.put(HELLO_HEADER, hello.encode());
+        boots.addPartners(headers);
         return headers;
     }
 
@@ -174,7 +200,7 @@ final class HelloExchange {
             return new Refused("the call has no hello header");
         }
         try {
-            return verify(HelloHeader.decode(bytes), certificate);
+            return verify(HelloHeader.decode(bytes), BootExchange.partnersOf(headers), certificate);
         } catch (Malformed ignored) {
             return new Refused("the hello header cannot be parsed");
         } catch (UncheckedIOException failure) {
@@ -196,9 +222,14 @@ final class HelloExchange {
         return new Refused(refusal + "its disk has failed");
     }
 
-    private synchronized Verdict verify(HelloHeader hello, @Nullable X509Certificate certificate) {
+    private synchronized Verdict verify(
+            HelloHeader hello,
+            Map<ServerId, Long> partners,
+            @Nullable X509Certificate certificate) {
         String mismatch = findMismatch(hello);
         if (mismatch != null) {
+            founding.onMismatchedHello(
+                    hello, addresses -> certificate == null || coversAny(certificate, addresses));
             return new Refused(mismatch);
         }
         ServerId from = new ServerId(hello.from());
@@ -248,7 +279,17 @@ final class HelloExchange {
         if (unsupported != null) {
             return new Refused(unsupported);
         }
+        if (boots.hasOtherHistory(from, partners)) {
+            founding.onOtherHistory(from);
+            return new Refused(HandshakeErrors.OTHER_HISTORY);
+        }
         Ruling ruling = boots.judge(from, claim, knownIncarnation, verified);
+        if (ruling instanceof Ruling.Refused refused
+                && refused.cause() == Ruling.Cause.OTHER_INCARNATION
+                && claim != null
+                && !claim.emptyLog()) {
+            founding.onOtherHistory(from);
+        }
         if (!(ruling instanceof Ruling.Accepted)) {
             return new Refused(
                     BootExchange.describe(from, ruling, knownIncarnation, hello.incarnation()),
@@ -349,7 +390,7 @@ final class HelloExchange {
     }
 
     /** Without this check, any server that claims to be of this cluster could stop a member. */
-    private boolean isCredible(ServerId peer, Address address) {
+    boolean isCredible(ServerId peer, Address address) {
         return peers.configuredAddresses(peer).contains(address) || !peers.hasLeader();
     }
 

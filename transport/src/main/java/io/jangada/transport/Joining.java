@@ -27,7 +27,7 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
     /** Netty's default. The timeout of the call usually ends an attempt earlier. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * Fetches the information from the member at {@code address}, blocking until it responds.
@@ -97,7 +97,7 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
     }
 
     /** Waits, because Netty logs an error for a channel whose event loop ends before it. */
-    private static void close(ManagedChannel channel) {
+    static void close(ManagedChannel channel) {
         try {
             channel.shutdownNow().awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupted) {

@@ -183,10 +183,14 @@ final class OutboundConnection {
         });
     }
 
-    /** Ends the delay that follows a refusal. May be called on any thread. */
-    void reconnectIfRefused() {
+    /**
+     * Ends the delay that follows a refusal, and any delay of a member that may be waiting for this
+     * peer to found the cluster. May be called on any thread.
+     */
+    void reconnectEarly() {
         runOnLoop(() -> {
-            if (refused && attempt == null && reconnect != null && reconnect.cancel(false)) {
+            boolean urgent = refused || helloExchange.founding().hasEmptyLog();
+            if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
                 connect();
             }
         });
@@ -239,6 +243,9 @@ final class OutboundConnection {
                                     .build());
         } catch (RuntimeException e) {
             LOG.log(Level.WARNING, "cannot connect to peer " + peer + " at " + address, e);
+            if (type == ConnectionType.CONTROL) {
+                helloExchange.founding().onUnreachable(peer, 0);
+            }
             schedule(this::connect, jittered(backoff(limits, consecutiveFailures++)));
             return;
         }
@@ -285,6 +292,7 @@ final class OutboundConnection {
         LOG.log(Level.INFO, "connected to peer {0} at {1}, {2}", peer, current, type);
         if (type == ConnectionType.CONTROL) {
             measureRoundTrip(current);
+            helloExchange.founding().onAccepted(peer);
         }
     }
 
@@ -330,6 +338,9 @@ final class OutboundConnection {
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
+        if (type == ConnectionType.CONTROL) {
+            reportToFoundingGuard(current, status, trailers);
+        }
         Ruling ruling = BootExchange.rulingOf(trailers);
         if (ruling != null) {
             helloExchange.onRuling(peer, current.address, ruling, receiver);
@@ -338,6 +349,16 @@ final class OutboundConnection {
             String description = String.valueOf(status.getDescription());
             boolean removed = trailers.containsKey(HelloExchange.REMOVED_TRAILER);
             helloExchange.onRefused(peer, current.address, description, removed, receiver);
+        }
+    }
+
+    private void reportToFoundingGuard(Attempt ended, Status status, Metadata trailers) {
+        if (!refused) {
+            helloExchange.founding().onUnreachable(peer, System.nanoTime() - ended.startNanos);
+        } else if (helloExchange.isCredible(peer, ended.address)) {
+            helloExchange
+                    .founding()
+                    .onRefused(peer, String.valueOf(status.getDescription()), trailers);
         }
     }
 

@@ -5,9 +5,23 @@ import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 
+import java.util.List;
+
 /** Encodes and decodes the messages of {@code peer.proto} that the unary calls carry. */
 final class PeerMessages {
     private PeerMessages() {}
+
+    /** The message of that name in {@code handshake.proto}. */
+    record FormerMemberRequest(String token, List<String> peerUrls) {
+        Bytes encode() {
+            return new ProtoWriter().string(1, token).repeatedString(2, peerUrls).toBytes();
+        }
+
+        static FormerMemberRequest decode(Bytes message) throws Malformed {
+            ProtoReader in = new ProtoReader(message);
+            return new FormerMemberRequest(in.string(1), in.repeatedString(2));
+        }
+    }
 
     /** Encodes a {@code Question} or an {@code Answer}, which have the same single field. */
     static Bytes encodeContent(Bytes content) {

@@ -41,6 +41,12 @@ final class PeerProtocol {
     /** Returns the cluster's configuration to a joining server, which does not know its id yet. */
     static final MethodDescriptor<Bytes, Bytes> MEMBERS = unary("Members");
 
+    /**
+     * Like {@link #MEMBERS}, but only for a member that has run before; see {@link
+     * FormerMemberLookup}.
+     */
+    static final MethodDescriptor<Bytes, Bytes> FORMER_MEMBER = unary("FormerMember");
+
     /** An RPC outside the Raft protocol, sent on the {@link ConnectionType#CONTROL} connection. */
     static final MethodDescriptor<Bytes, Bytes> ASK = unary("Ask");
 

@@ -81,6 +81,9 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         return ServerServiceDefinition.builder(PeerProtocol.SERVICE)
                 .addMethod(PeerProtocol.FRAMES, this)
                 .addMethod(PeerProtocol.MEMBERS, ServerCalls.asyncUnaryCall(this::handleMembers))
+                .addMethod(
+                        PeerProtocol.FORMER_MEMBER,
+                        ServerCalls.asyncUnaryCall(this::handleFormerMember))
                 .addMethod(PeerProtocol.ASK, this::startAskCall)
                 .build();
     }
@@ -106,6 +109,19 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
         }
         out.onNext(helloExchange.membersReply(committed));
         out.onCompleted();
+    }
+
+    private void handleFormerMember(Bytes request, StreamObserver<Bytes> out) {
+        try {
+            if (helloExchange.isFormerMember(PeerMessages.FormerMemberRequest.decode(request))) {
+                handleMembers(request, out);
+            } else {
+                out.onError(Status.NOT_FOUND.asRuntimeException());
+            }
+        } catch (Malformed malformed) {
+            out.onError(
+                    Status.INVALID_ARGUMENT.withDescription(malformed.what()).asRuntimeException());
+        }
     }
 
     private ServerCall.Listener<Bytes> startAskCall(
@@ -215,6 +231,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
                         + address(call)
                         + ": "
                         + HandshakeErrors.forRefuser(refused.description()));
+        helloExchange.founding().addTo(trailers);
         if (refused.removed()) {
             trailers.put(HelloExchange.REMOVED_TRAILER, "yes");
         }
@@ -366,9 +383,14 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
                 // Not set at the hello, when an older stream could still deliver responses.
                 peerCounters.electionTimeoutMillis = hello.electionTimeoutMillis();
             }
-            if (guarded != null && !guarded.isMutual()) {
+            if (!helloExchange.boots().isAcceptedBy(hello.from())) {
                 peerCounters.refusedFrames.add(frames.size());
                 return true;
+            }
+            for (Frame frame : frames) {
+                if (guarded != null && guarded.isFirstSharedEntry(frame.message())) {
+                    guarded.recordPartner();
+                }
             }
             List<Frame> admitted =
                     provisional == null

@@ -2,29 +2,38 @@ package io.jangada.transport;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
- * Logs at most one warning per second, so that a flood of bad input does not flood the log. It is
- * thread-safe, because all connections share one instance.
+ * Logs at most one warning per interval, by default a second, so that a flood of bad input does not
+ * flood the log. It is thread-safe, because all connections share one instance.
  */
 final class RateLimitedLog {
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int LINE_CHARACTERS_MAX = 1024;
 
     private final Logger log;
-    private long lastLoggedNanos = System.nanoTime() - INTERVAL_NANOS;
+    private final Level level;
+    private final long intervalNanos;
+    private long lastLoggedNanos;
     private long suppressed;
 
     RateLimitedLog(Logger log) {
+        this(log, Level.WARNING, Duration.ofSeconds(1));
+    }
+
+    RateLimitedLog(Logger log, Level level, Duration interval) {
         this.log = log;
+        this.level = level;
+        this.intervalNanos = interval.toNanos();
+        this.lastLoggedNanos = System.nanoTime() - intervalNanos;
     }
 
     void warn(String line) {
         long suppressedBefore;
         synchronized (this) {
             long now = System.nanoTime();
-            if (now - lastLoggedNanos < INTERVAL_NANOS) {
+            if (now - lastLoggedNanos < intervalNanos) {
                 suppressed++;
                 return;
             }
@@ -36,7 +45,7 @@ final class RateLimitedLog {
                 suppressedBefore == 0
                         ? ""
                         : " (" + suppressedBefore + " earlier warnings were suppressed)";
-        log.log(Level.WARNING, sanitize(line) + tail);
+        log.log(level, sanitize(line) + tail);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
+import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -48,6 +50,7 @@ public final class BootGuard {
     private final BootFile file;
     private final LongSupplier random;
     private final LongSupplier clock;
+    private final FoundingGuard founding;
     private final CloneDetector clones = new CloneDetector();
     private final Map<ServerId, RefusedDirectory> refusedPeers = new ConcurrentSkipListMap<>();
     private final Set<ServerId> acceptedBy = new ConcurrentSkipListSet<>();
@@ -79,6 +82,7 @@ public final class BootGuard {
         this.state = state;
         this.random = random;
         this.clock = clock;
+        this.founding = new FoundingGuard(identity.memberId(), this, clock);
     }
 
     /**
@@ -143,6 +147,11 @@ public final class BootGuard {
         acceptedBy.add(peer);
     }
 
+    /** Whether {@code peer} has accepted a hello of this member since its start. */
+    public boolean isAcceptedBy(ServerId peer) {
+        return acceptedBy.contains(peer);
+    }
+
     /**
      * Takes a peer's answer to this member's hello, and returns whether it changed the directory's
      * standing. {@link Ruling.Cause#OTHER_INCARNATION} changes nothing, because the peer may be
@@ -193,6 +202,37 @@ public final class BootGuard {
         return true;
     }
 
+    /** The rules for this directory while it is empty. Internal to Jangada. */
+    public FoundingGuard founding() {
+        return founding;
+    }
+
+    /** Whether this directory has neither a log nor a re-admission. */
+    boolean isBlank() {
+        return emptyLog && state.readmission() == 0;
+    }
+
+    SortedMap<ServerId, Objection> objections() {
+        return state.objections();
+    }
+
+    synchronized void recordObjection(ServerId peer, Objection objection) {
+        SortedMap<ServerId, Objection> next = new TreeMap<>(state.objections());
+        if (isBlank()
+                && next.put(peer, objection) != objection
+                && next.size() <= BootState.OBJECTIONS_MAX) {
+            state = state.withObjections(next); // even if the write fails
+            store(state);
+        }
+    }
+
+    synchronized void withdrawObjection(ServerId peer) {
+        SortedMap<ServerId, Objection> next = new TreeMap<>(state.objections());
+        if (next.remove(peer) != null) {
+            store(state.withObjections(next));
+        }
+    }
+
     private void store(BootState next) {
         try {
             file.write(next.encode());
@@ -228,6 +268,9 @@ public final class BootGuard {
             if (!boot.equals(state.peers().get(peer))) {
                 store(state.withPeer(peer, boot));
             }
+            if (founding.hasBegun() && !claim.emptyLog() && !emptyLog) {
+                recordPartner(peer); // Two followers exchange no entries.
+            }
             clones.onAccepted(peer, claim.history());
             refusedPeers.remove(peer);
         } else if (verified
@@ -236,6 +279,50 @@ public final class BootGuard {
                     peer, new RefusedDirectory(claim, cause == Ruling.Cause.OTHER_INCARNATION));
         }
         return ruling;
+    }
+
+    private synchronized void recordPartner(ServerId peer) {
+        if (isNewPartner(peer)) {
+            store(state.withPartner(peer));
+        }
+    }
+
+    private boolean isNewPartner(ServerId peer) {
+        BootState now = state;
+        return !now.partners().contains(peer)
+                && now.peers().containsKey(peer)
+                && isAcceptedBy(peer);
+    }
+
+    /**
+     * The incarnations of the peers that have shared a log with this member and were never
+     * re-admitted. A hello shows them. Internal to Jangada.
+     */
+    public SortedMap<ServerId, Long> partners() {
+        BootState now = state;
+        SortedMap<ServerId, Long> incarnations = new TreeMap<>();
+        now.peers()
+                .forEach((peer, known) -> {
+                    if (known.readmission() == 0 && now.partners().contains(peer)) {
+                        incarnations.put(peer, known.incarnation());
+                    }
+                });
+        return incarnations;
+    }
+
+    /**
+     * Whether a peer that calls for the first time has a log from another founding of this cluster:
+     * the two have shared their logs with different directories of a third member. The transport
+     * refuses such a peer without calling {@link #judge}. Internal to Jangada.
+     *
+     * @param theirs the peer's {@link #partners}
+     */
+    public boolean hasOtherHistory(ServerId peer, Map<ServerId, Long> theirs) {
+        return !state.peers().containsKey(peer)
+                && partners().entrySet().stream()
+                        .anyMatch(own ->
+                                !own.getValue()
+                                        .equals(theirs.getOrDefault(own.getKey(), own.getValue())));
     }
 
     private Ruling decide(ServerId peer, BootClaim claim, long knownIncarnation, boolean verified) {
@@ -363,6 +450,22 @@ public final class BootGuard {
             return acceptedBy.contains(peer);
         }
 
+        /**
+         * Whether the two members share entries for the first time with this message. The transport
+         * then calls {@link #recordPartner} before it delivers the message. Internal to Jangada.
+         */
+        public boolean isFirstSharedEntry(Message message) {
+            return (message instanceof Message.AppendEntries
+                            || message instanceof Message.AppendAccepted)
+                    && isNewPartner(peer)
+                    && founding.allows(message);
+        }
+
+        /** Adds the peer to the {@link #partners}, and waits for the disk. Internal to Jangada. */
+        public void recordPartner() {
+            BootGuard.this.recordPartner(peer);
+        }
+
         /** Unregisters the connection. */
         public void close() {
             connections.remove(this);
@@ -413,6 +516,7 @@ public final class BootGuard {
     /** Takes the configuration in effect, before any message that depends on it is handled. */
     public void updateLatest(Members members) {
         latest = Readmissions.of(members);
+        founding.updateLatest(members);
         voter = members.voters().contains(identity.memberId());
         soleVoter = !members.isJoint() && members.voters().equals(Set.of(identity.memberId()));
         if (!members.voters().isEmpty()) {

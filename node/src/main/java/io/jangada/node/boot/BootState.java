@@ -8,6 +8,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The contents of the file {@code boots}; node/DESIGN.md has the format. Immutable.
@@ -17,6 +21,8 @@ import java.util.SequencedMap;
  * @param catchUp the entry that the log must hold before this member votes
  * @param refused whether this directory waits for a re-admission
  * @param peers the last accepted boot of each peer, the longest unchanged first
+ * @param partners the peers that have shared a log with this member
+ * @param objections the peers that object to this directory while it is empty
  */
 record BootState(
         long clusterId,
@@ -24,9 +30,14 @@ record BootState(
         long readmission,
         LogPosition catchUp,
         boolean refused,
-        SequencedMap<ServerId, PeerBoot> peers) {
+        SequencedMap<ServerId, PeerBoot> peers,
+        SortedSet<ServerId> partners,
+        SortedMap<ServerId, Objection> objections) {
     /** As many as a configuration can have. Only removed members are ever evicted in practice. */
     static final int PEERS_MAX = 64;
+
+    /** As many as fit into the file. One is enough to keep the member out. */
+    static final int OBJECTIONS_MAX = 32;
 
     /** The directory that a peer was last accepted with. */
     record PeerBoot(long readmission, long incarnation, Boot boot) {
@@ -37,23 +48,44 @@ record BootState(
 
     BootState {
         peers = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(peers));
+        partners = new TreeSet<>(partners);
+        partners.retainAll(peers.keySet());
+        partners = Collections.unmodifiableSortedSet(partners);
+        objections = Collections.unmodifiableSortedMap(new TreeMap<>(objections));
     }
 
     static BootState initial(long clusterId, BootHistory history) {
         return new BootState(
-                clusterId, history, 0, LogPosition.START, false, new LinkedHashMap<>());
+                clusterId,
+                history,
+                0,
+                LogPosition.START,
+                false,
+                new LinkedHashMap<>(),
+                new TreeSet<>(),
+                new TreeMap<>());
     }
 
     BootState withNextBoot(long id) {
-        return new BootState(clusterId, history.next(id), readmission, catchUp, refused, peers);
+        return new BootState(
+                clusterId,
+                history.next(id),
+                readmission,
+                catchUp,
+                refused,
+                peers,
+                partners,
+                objections);
     }
 
     BootState asRefused() {
-        return new BootState(clusterId, history, readmission, catchUp, true, peers);
+        return new BootState(
+                clusterId, history, readmission, catchUp, true, peers, partners, objections);
     }
 
     BootState asReadmitted(long number, LogPosition position) {
-        return new BootState(clusterId, history, number, position, false, peers);
+        return new BootState(
+                clusterId, history, number, position, false, peers, partners, new TreeMap<>());
     }
 
     BootState withPeer(ServerId peer, PeerBoot boot) {
@@ -62,12 +94,26 @@ record BootState(
         if (next.size() > PEERS_MAX) {
             next.pollFirstEntry();
         }
-        return new BootState(clusterId, history, readmission, catchUp, refused, next);
+        return new BootState(
+                clusterId, history, readmission, catchUp, refused, next, partners, objections);
+    }
+
+    BootState withPartner(ServerId peer) {
+        SortedSet<ServerId> next = new TreeSet<>(partners);
+        next.add(peer);
+        return new BootState(
+                clusterId, history, readmission, catchUp, refused, peers, next, objections);
+    }
+
+    BootState withObjections(SortedMap<ServerId, Objection> next) {
+        return new BootState(
+                clusterId, history, readmission, catchUp, refused, peers, partners, next);
     }
 
     ByteBuffer encode() {
-        int longs = 5 + history.ids().size() + 5 * peers.size();
-        ByteBuffer out = ByteBuffer.allocate(longs * Long.BYTES + 3);
+        int longs = 5 + history.ids().size() + 5 * peers.size() + objections.size();
+        ByteBuffer out =
+                ByteBuffer.allocate(longs * Long.BYTES + 4 + peers.size() + objections.size());
         out.putLong(clusterId).putLong(readmission);
         out.putLong(catchUp.index()).putLong(catchUp.term()).put((byte) (refused ? 1 : 0));
         out.putLong(history.epoch()).put((byte) history.ids().size());
@@ -77,6 +123,9 @@ record BootState(
             out.putLong(peer.value()).putLong(one.readmission()).putLong(one.incarnation());
             out.putLong(one.boot().epoch()).putLong(one.boot().id());
         });
+        peers.keySet().forEach(peer -> out.put((byte) (partners.contains(peer) ? 1 : 0)));
+        out.put((byte) objections.size());
+        objections.forEach((peer, objection) -> out.putLong(peer.value()).put(objection.code()));
         return out.flip();
     }
 
@@ -97,7 +146,26 @@ record BootState(
                     new ServerId(in.getLong()),
                     new PeerBoot(in.getLong(), in.getLong(), new Boot(in.getLong(), in.getLong())));
         }
+        SortedSet<ServerId> partners = new TreeSet<>();
+        SortedMap<ServerId, Objection> objections = new TreeMap<>();
+        if (in.hasRemaining()) { // Release 0.5.0 neither writes nor reads the rest.
+            for (ServerId peer : peers.keySet()) {
+                if (in.get() != 0) {
+                    partners.add(peer);
+                }
+            }
+            for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+                objections.put(new ServerId(in.getLong()), Objection.ofCode(in.get()));
+            }
+        }
         return new BootState(
-                clusterId, new BootHistory(epoch, ids), readmission, catchUp, refused, peers);
+                clusterId,
+                new BootHistory(epoch, ids),
+                readmission,
+                catchUp,
+                refused,
+                peers,
+                partners,
+                objections);
     }
 }

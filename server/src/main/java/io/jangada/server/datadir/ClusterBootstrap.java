@@ -8,7 +8,9 @@ import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Addresses;
+import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
 
@@ -124,15 +126,47 @@ public record ClusterBootstrap(
                 knownMembers);
     }
 
+    /**
+     * For an initial member's empty directory. If the member has run before under other IDs than
+     * the flags give, as in a restored cluster, it takes those, so that it can be re-admitted.
+     */
+    static ClusterBootstrap foundOrRejoin(ServerConfig config) {
+        ClusterBootstrap initial = ofInitialMember(config);
+        List<String> own = MemberUrl.texts(config.advertisePeerUrls());
+        Joining cluster =
+                FormerMemberLookup.find(
+                                otherMembersUrls(config).stream()
+                                        .map(MemberUrl::peerAddress)
+                                        .toList(),
+                                config.cluster().token(),
+                                own,
+                                config.security().peers(),
+                                NettyPeerSockets::new)
+                        .orElse(null);
+        ServerId self = cluster == null ? null : findByPeerUrls(cluster.addresses(), own);
+        if (cluster == null
+                || self == null
+                || (cluster.clusterId() == initial.clusterId && self.equals(initial.memberId))) {
+            return initial;
+        }
+        LOG.log(
+                Level.WARNING,
+                "the data directory is empty, but this member has run before as member %s of cluster %x; it founds no new cluster"
+                        .formatted(self, cluster.clusterId()));
+        return of(cluster, self);
+    }
+
+    private static List<MemberUrl> otherMembersUrls(ServerConfig config) {
+        return config.cluster().peerUrls().entrySet().stream()
+                .filter(member -> !member.getKey().equals(config.name()))
+                .flatMap(member -> member.getValue().stream())
+                .toList();
+    }
+
     /** Joins a cluster to which this member was already added, and asks the peers for its ID. */
     static ClusterBootstrap join(ServerConfig config) throws StartupException {
         List<String> own = MemberUrl.texts(config.advertisePeerUrls());
-        List<MemberUrl> others = new ArrayList<>();
-        for (Map.Entry<String, List<MemberUrl>> member : config.cluster().peerUrls().entrySet()) {
-            if (!member.getKey().equals(config.name())) {
-                others.addAll(member.getValue());
-            }
-        }
+        List<MemberUrl> others = otherMembersUrls(config);
         if (others.isEmpty()) {
             throw new StartupException(
                     "--initial-cluster-state existing needs at least one other member in"

@@ -339,7 +339,7 @@ public record DataDirectory(
         ClusterBootstrap bootstrap =
                 config.existing()
                         ? ClusterBootstrap.join(config)
-                        : ClusterBootstrap.ofInitialMember(config);
+                        : ClusterBootstrap.foundOrRejoin(config);
         change(config.dataDir(), () -> bootstrap.write(config.dataDir()));
         return bootstrap;
     }

@@ -9,6 +9,7 @@ import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Address;
+import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
@@ -33,20 +34,23 @@ final class PeerTransports {
         SortedMap<ServerId, List<Address>> peers = data.bootstrap().addresses().sockets();
         ServerId self = data.storage().identity().memberId();
         peers.remove(self);
-        return new GrpcTransport(
-                new TransportSettings(
-                        self,
-                        listen,
-                        peers,
-                        data.storage().identity().clusterId(),
-                        data.storage().identity().incarnation(),
-                        data.storage().identity().initialCluster(),
-                        config.security().peers(),
-                        TransportLimits.DEFAULT.withConnections(
-                                FileDescriptorBudget.peerConnectionsMax())),
-                data.peers(),
-                data.bootGuard(),
-                NettyPeerSockets::new);
+        GrpcTransport transport =
+                new GrpcTransport(
+                        new TransportSettings(
+                                self,
+                                listen,
+                                peers,
+                                data.storage().identity().clusterId(),
+                                data.storage().identity().incarnation(),
+                                data.storage().identity().initialCluster(),
+                                config.security().peers(),
+                                TransportLimits.DEFAULT.withConnections(
+                                        FileDescriptorBudget.peerConnectionsMax())),
+                        data.peers(),
+                        data.bootGuard(),
+                        NettyPeerSockets::new);
+        FormerMemberLookup.serve(transport, config.cluster().token());
+        return transport;
     }
 
     /**

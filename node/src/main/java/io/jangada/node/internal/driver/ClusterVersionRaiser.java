@@ -9,6 +9,7 @@ import io.jangada.raft.ServerId;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Decides when the leader proposes a higher cluster version. Owned by the driver.
@@ -17,6 +18,10 @@ import java.util.function.Predicate;
  * advertisement alone may be stale, because its member may have stopped in order to go back to its
  * old release. When all advertisements allow the version, the leader therefore starts an attempt,
  * and proposes only if every member answers a heartbeat that was sent during that attempt.
+ *
+ * <p>A new cluster does not wait for founders that do not run. A member takes its cluster for new
+ * from the election of a candidate with an empty log, until it restarts or sees a member hold the
+ * version.
  */
 final class ClusterVersionRaiser {
     private final ServerId self;
@@ -24,10 +29,12 @@ final class ClusterVersionRaiser {
     private final VersionTracker versions;
     private final long attemptNanos;
     private final Runnable startReadRound;
+    private final Supplier<Set<ServerId>> absentFounders;
 
     /** The members that have answered a heartbeat of the current attempt. */
     private final Set<ServerId> confirmed = new TreeSet<>();
 
+    private boolean newCluster;
     private boolean attempting;
     private long attemptStartNanos;
 
@@ -42,18 +49,21 @@ final class ClusterVersionRaiser {
     /**
      * @param attemptNanos how long an attempt lasts before its confirmations are discarded
      * @param startReadRound makes the core send heartbeats with a new round number
+     * @param absentFounders supplies the founders that this member has asked in vain
      */
     ClusterVersionRaiser(
             ServerId self,
             NodeState state,
             VersionTracker versions,
             long attemptNanos,
-            Runnable startReadRound) {
+            Runnable startReadRound,
+            Supplier<Set<ServerId>> absentFounders) {
         this.self = self;
         this.state = state;
         this.versions = versions;
         this.attemptNanos = attemptNanos;
         this.startReadRound = startReadRound;
+        this.absentFounders = absentFounders;
     }
 
     void onLeaderChanged() {
@@ -66,13 +76,22 @@ final class ClusterVersionRaiser {
         confirmed.remove(peer);
     }
 
+    /** A candidate asks for votes only after a majority has found its log up to date. */
+    private void observeFounding(Message message) {
+        if (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0) {
+            newCluster = true;
+        }
+    }
+
     void onSent(Message message) {
+        observeFounding(message);
         if (message instanceof Message.Heartbeat heartbeat) {
             lastSent = heartbeat;
         }
     }
 
     void onReceived(ServerId from, Message message) {
+        observeFounding(message);
         if (attempting && message instanceof Message.HeartbeatReply reply && isFresh(reply)) {
             confirmed.add(from);
         }
@@ -94,7 +113,11 @@ final class ClusterVersionRaiser {
         if (state.clusterVersion() >= state.support().allowed()) {
             return;
         }
-        int version = versions.allowedByAll(members, 0);
+        Set<ServerId> required = new TreeSet<>(members.all());
+        if (newCluster && !versions.wasHeld()) {
+            required.removeAll(absentFounders.get());
+        }
+        int version = versions.allowedByAll(required, 0);
         if (version <= Math.max(state.clusterVersion(), proposedVersion)) {
             attempting = false;
             return;
@@ -102,7 +125,7 @@ final class ClusterVersionRaiser {
         if (!attempting || now - attemptStartNanos > attemptNanos) {
             startAttempt(now);
         }
-        if (confirmed.containsAll(members.all())
+        if (confirmed.containsAll(required)
                 && propose.test(NodeState.raiseCommand(version, members).toPayload())) {
             proposedVersion = version;
         }

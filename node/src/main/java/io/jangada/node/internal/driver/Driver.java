@@ -185,13 +185,15 @@ public final class Driver<R> implements Part {
                         config.requestTimeout(),
                         (to, message) -> sender.send(to, message, List.of()));
         this.versions = new VersionTracker(config, applier.state());
+        this.readmission = new ReadmissionGate(dependencies.transport().bootGuard(), raft);
         this.versionRaiser =
                 new ClusterVersionRaiser(
                         config.self(),
                         applier.state(),
                         versions,
                         config.core().electionTimeoutMin(),
-                        this::startReadRound);
+                        this::startReadRound,
+                        readmission::absentFounders);
         this.sessionExpirer =
                 new SessionExpirer(
                         applier.state().sessions(), journal.payloadBytesMax() - ProposalId.BYTES);
@@ -204,7 +206,6 @@ public final class Driver<R> implements Part {
                         dependencies.stop(),
                         removedMembers,
                         membershipChanges::onCommitted);
-        this.readmission = new ReadmissionGate(dependencies.transport().bootGuard(), raft);
         RepairPeers peers =
                 new RepairPeers(config, raft, applier.state(), versions, readmission, sender);
         this.repairs =

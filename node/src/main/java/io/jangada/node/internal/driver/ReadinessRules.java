@@ -38,6 +38,11 @@ public final class ReadinessRules {
         if (driver.isStopped()) {
             return Readiness.notReady(Cause.STOPPED, "this member has stopped");
         }
+        String founding = guard == null ? null : guard.founding().describe();
+        if (guard != null && founding != null) {
+            return Readiness.notReady(
+                    guard.founding().isRefused() ? Cause.REFUSED : Cause.NO_LEADER, founding);
+        }
         if (driver.isRefused()) {
             return Readiness.notReady(
                     Cause.REFUSED,

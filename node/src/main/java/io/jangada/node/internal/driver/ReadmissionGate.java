@@ -12,6 +12,7 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.SortedSet;
 
 /**
@@ -39,6 +40,11 @@ final class ReadmissionGate {
     /** Whether this member's directory is refused. Any thread. */
     boolean isRefused() {
         return guard != null && guard.isRefused();
+    }
+
+    /** The founders that this member has asked in vain; none without a guard. */
+    Set<ServerId> absentFounders() {
+        return guard == null ? Set.of() : guard.founding().absentFounders();
     }
 
     /** Whether this member may vote, campaign and lead. */
@@ -78,6 +84,9 @@ final class ReadmissionGate {
 
     /** Whether this member may send or receive {@code message}. */
     boolean allows(Message message) {
+        if (guard != null && !guard.founding().allows(message)) {
+            return false;
+        }
         if (guard == null || mayVote()) {
             return true;
         }

@@ -31,6 +31,7 @@ public final class VersionTracker {
     private final long startupWaitNanos;
     private final SortedMap<ServerId, VersionSupport> advertised = new ConcurrentSkipListMap<>();
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
+    private boolean held;
     private boolean hadLeader;
     private long firstLeaderNanos;
 
@@ -49,7 +50,13 @@ public final class VersionTracker {
         }
         if (!peer.equals(self)) {
             advertised.put(peer, support);
+            held |= support.allowed() <= state.clusterVersion();
         }
+    }
+
+    /** Whether a peer has held the cluster version since this member's start. Driver only. */
+    boolean wasHeld() {
+        return held;
     }
 
     /** The latest advertisement of each of {@code members} that has made one. */
@@ -64,9 +71,9 @@ public final class VersionTracker {
      *
      * @param unknown the version that counts for a member that has advertised nothing
      */
-    int allowedByAll(Members members, int unknown) {
+    int allowedByAll(Set<ServerId> members, int unknown) {
         int allowed = state.support().allowed();
-        for (ServerId member : members.all()) {
+        for (ServerId member : members) {
             VersionSupport support = advertised.get(member);
             allowed = Math.min(allowed, support == null ? unknown : support.allowed());
         }
@@ -92,7 +99,7 @@ public final class VersionTracker {
             hadLeader = true;
             firstLeaderNanos = now;
         }
-        if (allowedByAll(members, Integer.MAX_VALUE) <= state.clusterVersion()
+        if (allowedByAll(members.all(), Integer.MAX_VALUE) <= state.clusterVersion()
                 || (hadLeader && now - firstLeaderNanos >= startupWaitNanos)) {
             endStartupWait();
         }

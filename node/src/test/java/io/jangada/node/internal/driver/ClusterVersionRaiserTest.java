@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Which heartbeat responses confirm the advertisements of a leader's two peers. */
 class ClusterVersionRaiserTest {
@@ -31,7 +32,8 @@ class ClusterVersionRaiserTest {
     private final VersionTracker versions =
             new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), state);
     private final ClusterVersionRaiser raiser =
-            new ClusterVersionRaiser(SELF, state, versions, ATTEMPT_NANOS, this::startRound);
+            new ClusterVersionRaiser(
+                    SELF, state, versions, ATTEMPT_NANOS, this::startRound, () -> Set.of(B));
     private final List<Payload> proposed = new ArrayList<>();
     private long round = 7;
 
@@ -58,6 +60,30 @@ class ClusterVersionRaiserTest {
         answer(B, TERM, round, 2);
         answer(B, TERM, round, 3);
         assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
+    }
+
+    @Test
+    void newClusterDoesNotWaitForAnAbsentFounder() {
+        raiser.onReceived(A, new Message.RequestVote(1, 0, 0, false));
+        answer(A, TERM, round, 2);
+        assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
+    }
+
+    @Test
+    void lateFounderOfAnExistingClusterWaitsForAnAbsentFounder() {
+        raiser.onSent(new Message.PreVote(1, 0, 0));
+        raiser.onSent(new Message.RequestVote(TERM, 1, 1, false));
+        answer(A, TERM, round, 2);
+        assertThat(proposed).isEmpty();
+    }
+
+    @Test
+    void clusterThatWasFoundedWithAHoldWaitsForAnAbsentFounder() {
+        versions.onAdvertised(A, VersionSupport.UNADVERTISED, MEMBERS);
+        raiser.onSent(new Message.RequestVote(1, 0, 0, false));
+        versions.onAdvertised(A, NEW, MEMBERS);
+        answer(A, TERM, round, 2);
+        assertThat(proposed).isEmpty();
     }
 
     @Test

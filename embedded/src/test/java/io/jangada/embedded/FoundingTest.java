@@ -1,0 +1,153 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Readiness;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+
+/** Founders that start on empty directories, over real connections. */
+class FoundingTest {
+    @TempDir Path root;
+
+    private final Logger log = Logger.getLogger("io.jangada.transport");
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Handler handler =
+            new StreamHandler() {
+                @Override
+                public void publish(LogRecord record) {
+                    lines.add(record.getMessage());
+                }
+            };
+    private TestCluster cluster;
+
+    @BeforeEach
+    void create() {
+        cluster = new TestCluster(root);
+        log.addHandler(handler);
+    }
+
+    @AfterEach
+    void close() {
+        log.removeHandler(handler);
+        cluster.close();
+    }
+
+    /** Starts three founders with the sum 7. Member 1 has heard from both others. */
+    private void startWithData(boolean restored) throws IOException {
+        if (restored) {
+            Path file = root.resolve("backup");
+            RestoreRefusalTest.writeBackup(file, "test", RestoreRefusalTest.sum(0));
+            for (long id = 1; id <= 3; id++) {
+                cluster.founder(id, 3).restore(file);
+            }
+        }
+        cluster.startFounders(3);
+        cluster.add(1, 7);
+        TestCluster.await("all hellos", () -> cluster.node(1).node().memberVersions().size() == 3);
+        TestCluster.await("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+    }
+
+    private RaftNodeBuilder<Long> onNewDisk(long id) {
+        return cluster.founder(id, 3).directory(root.resolve("new-" + id));
+    }
+
+    private void awaitReason(long id, String text) {
+        TestCluster.await(
+                text, () -> cluster.node(id).status().readiness().reason().contains(text));
+    }
+
+    private long countLines(String text) {
+        return lines.stream().filter(line -> line.contains(text)).count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoLostDisksFoundNothingEvenAfterTheSurvivorHasStopped(boolean restored)
+            throws IOException {
+        startWithData(restored);
+        cluster.stop(2);
+        cluster.stop(3);
+        for (long id = 2; id <= 3; id++) {
+            cluster.start(onNewDisk(id));
+            awaitReason(id, "has lost its data");
+        }
+
+        cluster.stop(1);
+        for (long id = 2; id <= 3; id++) {
+            cluster.stop(id);
+            RaftNode<Long> node = cluster.start(onNewDisk(id));
+            assertThat(node.status().readiness().cause()).isEqualTo(Readiness.Cause.REFUSED);
+            assertThat(node.status().readiness().reason())
+                    .contains("readmitMember", "OfflineTools.forceNewCluster")
+                    .doesNotContain("--");
+        }
+    }
+
+    @Test
+    void memberOfARestoredClusterIsReadmittedWithUnchangedSettings() throws IOException {
+        startWithData(true);
+        cluster.stop(3);
+        cluster.start(onNewDisk(3));
+        TestCluster.await(
+                "the refusal", () -> cluster.node(1).status().refusedMembers().contains(3L));
+        cluster.stop(3);
+        cluster.node(1).awaitReady().join();
+        cluster.node(1).readmitMember(3).join();
+        cluster.start(onNewDisk(3));
+        assertThat(cluster.sum(3)).isEqualTo(7);
+    }
+
+    @Test
+    void mistypedFounderHoldsUpNeitherTheOthersNorTheVersionAndJoinsLate() throws IOException {
+        cluster.start(cluster.founder(3, 3).cluster("tset"));
+        cluster.start(cluster.founder(1, 3));
+        cluster.start(cluster.founder(2, 3));
+        cluster.add(1, 7);
+        TestCluster.await("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+
+        cluster.stop(3);
+        cluster.start(cluster.founder(3, 3).cluster("tset"));
+        awaitReason(3, "the data of another cluster");
+        cluster.stop(3);
+        cluster.start(onNewDisk(3));
+        assertThat(cluster.sum(3)).isEqualTo(7);
+    }
+
+    /** Members 1 and 3 have never met, so neither knows the other with another directory. */
+    @Test
+    void survivorThatReturnsAfterASecondFoundingIsKeptApartAndAllWarn() throws IOException {
+        cluster.start(cluster.founder(1, 3));
+        cluster.start(cluster.founder(2, 3));
+        cluster.add(1, 7);
+        cluster.stop(1);
+        cluster.stop(2);
+        cluster.start(onNewDisk(2));
+        cluster.start(cluster.founder(3, 3));
+        cluster.add(3, 100);
+
+        cluster.start(cluster.founder(1, 3));
+        TestCluster.await(
+                "the refusal", () -> countLines("the two members have data from different") > 0);
+        TestCluster.await("the warnings", () -> countLines("TWO HISTORIES") >= 3);
+        assertThat(cluster.sum(3)).isEqualTo(100);
+        cluster.stop(2);
+        cluster.stop(3);
+        cluster.start(cluster.founder(2, 3));
+        assertThat(cluster.sum(1)).isEqualTo(7);
+    }
+}

@@ -1,0 +1,205 @@
+package io.jangada.node.boot;
+
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps an empty data directory from founding a cluster that a peer already has. A founder with an
+ * empty log exchanges no message until every other founder has answered its hello or has stayed
+ * unreachable, and none while a peer objects. An objection is durable, and only that peer or a
+ * re-admission lifts it. node/DESIGN.md gives the reasons.
+ *
+ * <p>Thread-safe. The transport calls {@link #begin} and the methods {@code on…}, which may wait
+ * for the disk like those of {@link BootGuard}. The others never block.
+ *
+ * <p>Internal to Jangada: public only for its other modules.
+ */
+public final class FoundingGuard {
+    /** The outcome of the latest hello to a peer. */
+    private enum Contact {
+        ACCEPTED,
+        REFUSED,
+        UNREACHABLE
+    }
+
+    private final ServerId self;
+    private final BootGuard boots;
+    private final LongSupplier clock;
+
+    /** The founders that have neither answered nor been given up. */
+    private final Set<ServerId> awaited = new ConcurrentSkipListSet<>();
+
+    /** The founders at whose address a server with data refuses this member without objecting. */
+    private final Set<ServerId> holdingData = new ConcurrentSkipListSet<>();
+
+    private final Map<ServerId, Contact> contacts = new ConcurrentSkipListMap<>();
+
+    /** The other founders; none unless this member has started as a founder with an empty log. */
+    private final Set<ServerId> founders = new ConcurrentSkipListSet<>();
+
+    private volatile Members members = Members.NONE;
+    private volatile long giveUpNanos;
+    private volatile boolean begun;
+
+    FoundingGuard(ServerId self, BootGuard boots, LongSupplier clock) {
+        this.self = self;
+        this.boots = boots;
+        this.clock = clock;
+    }
+
+    void updateLatest(Members latest) {
+        members = latest;
+    }
+
+    /**
+     * Starts to ask, before the first hello. Without this call the member waits for no founder.
+     *
+     * @param peers the peers whose hellos the transport reports on
+     * @param waitNanos how long to keep trying a founder that cannot be reached
+     */
+    public void begin(Collection<ServerId> peers, long waitNanos) {
+        giveUpNanos = clock.getAsLong() + waitNanos;
+        begun = true;
+        Members initial = members;
+        if (boots.isBlank() && initial.isVoter(self)) {
+            peers.stream().filter(initial::isVoter).forEach(founders::add);
+            founders.remove(self);
+            awaited.addAll(founders);
+        }
+    }
+
+    /** Whether the transport supports this guard. */
+    boolean hasBegun() {
+        return begun;
+    }
+
+    /** The peer has accepted this member's hello. */
+    public void onAccepted(ServerId peer) {
+        boots.withdrawObjection(peer);
+        holdingData.remove(peer);
+        recordAnswer(peer, Contact.ACCEPTED);
+    }
+
+    /** The peer knows this member with another data directory. */
+    public void onKnownWithOtherDirectory(ServerId peer) {
+        boots.recordObjection(peer, Objection.RAN_BEFORE);
+        recordAnswer(peer, Contact.REFUSED);
+    }
+
+    /** The peer reports that the cluster has removed this member. */
+    public void onRemoved(ServerId peer) {
+        if (founders.contains(peer)) {
+            onKnownWithOtherDirectory(peer);
+        }
+    }
+
+    /**
+     * A member of another cluster answers at the peer's address.
+     *
+     * @param hasData false if its log is known to be empty, as with a mistyped setting
+     */
+    public void onOtherCluster(ServerId peer, boolean hasData) {
+        if (!hasData) {
+            boots.withdrawObjection(peer);
+        } else if (founders.contains(peer)) {
+            boots.recordObjection(peer, Objection.OTHER_CLUSTER);
+        }
+        onRefused(peer, hasData);
+    }
+
+    /**
+     * The server at the peer's address refuses this member for a reason that says nothing about
+     * this member's past, for example because it has replaced that peer.
+     *
+     * @param hasData false if its log is known to be empty
+     */
+    public void onRefused(ServerId peer, boolean hasData) {
+        if (hasData && founders.contains(peer)) {
+            holdingData.add(peer);
+        } else {
+            holdingData.remove(peer);
+        }
+        recordAnswer(peer, Contact.REFUSED);
+    }
+
+    /**
+     * A hello got no answer, or its connection has ended. Only an attempt that began after the wait
+     * gives the peer up, so a pause of this member does not shorten the wait.
+     *
+     * @param attemptNanos how long ago the attempt began
+     */
+    public void onUnreachable(ServerId peer, long attemptNanos) {
+        if (clock.getAsLong() - attemptNanos - giveUpNanos >= 0 || !awaited.contains(peer)) {
+            recordAnswer(peer, Contact.UNREACHABLE);
+        }
+    }
+
+    /** Call it last: the Raft thread may vote as soon as no founder is awaited. */
+    private void recordAnswer(ServerId peer, Contact contact) {
+        if (founders.contains(peer)) {
+            contacts.put(peer, contact);
+            awaited.remove(peer);
+        }
+    }
+
+    /** Whether this member still waits for the answer of a founder. */
+    public boolean isAsking() {
+        return boots.isBlank() && !awaited.isEmpty();
+    }
+
+    /** Whether a peer objects to this member's empty directory. */
+    public boolean isRefused() {
+        return boots.isBlank() && !boots.objections().isEmpty();
+    }
+
+    /** Whether this member may send or receive {@code message}. */
+    public boolean allows(Message message) {
+        if (!boots.isBlank()) {
+            return true;
+        }
+        return !isAsking() && !isRefused() && (holdingData.isEmpty() || !isFounding(message));
+    }
+
+    /** Whether the message asks to elect a member with an empty log. */
+    private static boolean isFounding(Message message) {
+        return (message instanceof Message.PreVote poll && poll.lastLogIndex() == 0)
+                || (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0);
+    }
+
+    /** The founders that this member has asked, and that do not run as members of its cluster. */
+    public SortedSet<ServerId> absentFounders() {
+        SortedSet<ServerId> absent = new TreeSet<>(contacts.keySet());
+        absent.removeIf(founder -> contacts.get(founder) == Contact.ACCEPTED);
+        return absent;
+    }
+
+    /** Says why this member does not found a cluster, and what to do; null if it may. */
+    public @Nullable String describe() {
+        if (!boots.isBlank()) {
+            return null;
+        }
+        SortedMap<ServerId, Objection> objections = boots.objections();
+        if (!objections.isEmpty()) {
+            Map.Entry<ServerId, Objection> first = objections.firstEntry();
+            return RefusalAdvice.emptyDirectory(self, first.getKey(), first.getValue());
+        }
+        if (!awaited.isEmpty()) {
+            return "this member has no data, and is asking the members %s whether the cluster exists"
+                    .formatted(awaited);
+        }
+        return holdingData.isEmpty() ? null : RefusalAdvice.awaitsLeader(holdingData);
+    }
+}

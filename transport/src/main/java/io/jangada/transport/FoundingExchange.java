@@ -1,0 +1,149 @@
+package io.jangada.transport;
+
+import io.grpc.Metadata;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.FoundingGuard;
+import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
+
+/**
+ * Tells the {@link FoundingGuard} how the hellos of the control connections were answered, and logs
+ * its refusal and any sign of a second history. It does nothing without a guard. Thread-safe.
+ */
+final class FoundingExchange {
+    /** How long a founder keeps trying another founder that it cannot reach. */
+    private static final Duration FOUNDER_WAIT = Duration.ofSeconds(3);
+
+    private static final Duration ERROR_INTERVAL = Duration.ofSeconds(10);
+
+    /** Whether the refusing member has log entries or a snapshot: "yes" or "no". */
+    private static final Metadata.Key<String> HAS_DATA_TRAILER =
+            Metadata.Key.of("jangada-has-data", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final @Nullable BootGuard guard;
+    private final PeerDirectory peers;
+    private final RateLimitedLog errors =
+            new RateLimitedLog(
+                    System.getLogger(FoundingExchange.class.getName()),
+                    Level.ERROR,
+                    ERROR_INTERVAL);
+
+    /**
+     * The peers from whose address the latest hello showed an empty log. It stands in for the
+     * trailer, which release 0.5.0 does not send.
+     */
+    private final Set<ServerId> calledWithoutData = new ConcurrentSkipListSet<>();
+
+    FoundingExchange(@Nullable BootGuard guard, PeerDirectory peers) {
+        this.guard = guard;
+        this.peers = peers;
+    }
+
+    void begin() {
+        if (guard != null) {
+            guard.founding().begin(peers.configuredIds(), FOUNDER_WAIT.toNanos());
+            logRefusal(guard.founding());
+        }
+    }
+
+    /** Whether this member has yet to receive its first entry. */
+    boolean hasEmptyLog() {
+        return guard != null && guard.claim().emptyLog();
+    }
+
+    /** Completes the trailers with which this member refuses a hello. */
+    void addTo(Metadata trailers) {
+        if (guard != null) {
+            trailers.put(HAS_DATA_TRAILER, hasEmptyLog() ? "no" : "yes");
+        }
+    }
+
+    /**
+     * Takes a hello that was meant for another cluster or member.
+     *
+     * @param certified whether the caller's certificate, if one is required, covers such addresses
+     */
+    void onMismatchedHello(HelloHeader hello, Predicate<List<Address>> certified) {
+        if (!hasEmptyLog()) {
+            return;
+        }
+        List<Address> advertised = Addresses.parseAll(hello.peerUrls());
+        for (ServerId peer : peers.configuredIds()) {
+            List<Address> configured = peers.configuredAddresses(peer);
+            if (!Collections.disjoint(configured, advertised) && certified.test(configured)) {
+                HelloHeader.Boots boots = hello.boots();
+                if (boots != null && boots.emptyLog()) {
+                    calledWithoutData.add(peer);
+                } else {
+                    calledWithoutData.remove(peer);
+                }
+            }
+        }
+    }
+
+    void onAccepted(ServerId peer) {
+        if (guard != null) {
+            guard.founding().onAccepted(peer);
+        }
+    }
+
+    void onUnreachable(ServerId peer, long attemptNanos) {
+        if (guard != null) {
+            guard.founding().onUnreachable(peer, attemptNanos);
+        }
+    }
+
+    /** Takes the refusal of this member's hello. A peer has data unless it shows otherwise. */
+    void onRefused(ServerId peer, String description, Metadata trailers) {
+        if (guard == null) {
+            return;
+        }
+        FoundingGuard founding = guard.founding();
+        String stated = trailers.get(HAS_DATA_TRAILER);
+        boolean hasData = stated == null ? !calledWithoutData.contains(peer) : !stated.equals("no");
+        boolean otherDirectory = HandshakeErrors.isOtherIncarnation(description);
+        boolean otherCluster = HandshakeErrors.isOtherCluster(description);
+        if (otherDirectory) {
+            founding.onKnownWithOtherDirectory(peer);
+        } else if (otherCluster) {
+            founding.onOtherCluster(peer, hasData);
+        } else if (trailers.containsKey(HelloExchange.REMOVED_TRAILER)) {
+            founding.onRemoved(peer);
+        } else {
+            founding.onRefused(peer, hasData);
+        }
+        logRefusal(founding);
+        if (hasData
+                && (otherDirectory
+                        || otherCluster
+                        || HandshakeErrors.isOtherHistory(description))) {
+            onOtherHistory(peer);
+        }
+    }
+
+    /** Reports that the data at the address of {@code peer} does not stem from this member's. */
+    void onOtherHistory(ServerId peer) {
+        if (guard != null && !hasEmptyLog()) {
+            errors.warn(
+                    RefusalAdvice.twoHistories(
+                            peer + " at " + peers.all().getOrDefault(peer, List.of())));
+        }
+    }
+
+    private void logRefusal(FoundingGuard founding) {
+        String reason = founding.describe();
+        if (reason != null && founding.isRefused()) {
+            errors.warn(reason);
+        }
+    }
+}
