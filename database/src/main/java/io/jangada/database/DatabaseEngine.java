@@ -268,10 +268,35 @@ final class DatabaseEngine {
         return durableIndex;
     }
 
-    /** Throws the first failure that any thread has met in the store or its engine. */
-    void requireIntact() {
+    /** Gives {@code next} the saved results, as far as they are readable. */
+    void copyResultsTo(DatabaseEngine next) {
+        try {
+            writeResults();
+            engine.scan(
+                    Table.METADATA,
+                    resultKey(0),
+                    new byte[] {RESULT_PREFIX + 1},
+                    (key, value) -> {
+                        next.saveResult(ByteBuffer.wrap(key).getLong(1), Bytes.copyOf(value));
+                        return true;
+                    });
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+        }
+    }
+
+    /** The corruption that any thread has met in the store or its engine, or null. */
+    @Nullable EngineException corruption() {
         EngineException failure = store.failure();
-        if (failure != null) {
+        return failure != null && failure.isCorruption() ? failure : null;
+    }
+
+    /** Throws any other failure that a thread has met there. */
+    void requireWorking() {
+        EngineException failure = store.failure();
+        if (failure != null && !failure.isCorruption()) {
             throw failure;
         }
     }

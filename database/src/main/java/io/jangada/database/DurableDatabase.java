@@ -15,6 +15,7 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Queue;
@@ -30,18 +31,23 @@ import java.util.function.LongSupplier;
  *
  * <p>The apply thread calls all methods, except where one says otherwise. A failure of the engine
  * is thrown as an {@link EngineException}, at the latest by the next {@link #maintain}, whichever
- * thread has met it.
+ * thread has met it. Corruption fails only the calls that read it: the database then copies what is
+ * intact into a new engine, or else reports {@link #damage}.
  */
 public final class DurableDatabase implements DurableStateMachine<Result>, AutoCloseable {
 
     /** From this cluster version on, the store is kept in the engine. */
     public static final int ENGINE_CLUSTER_VERSION = 2;
 
+    private static final System.Logger LOG = System.getLogger(DurableDatabase.class.getName());
+    private static final String CORRUPT = "the store is corrupt: ";
+
     private final Database database = new Database();
     private final EngineDirectory directory;
     private final long cacheBytes;
     private final ConversionListener listener;
     private final StoreConverter converter;
+    private final StoreSalvager salvager;
     private final PendingResults pendingResults = new PendingResults();
     private final SortedMap<String, Bytes> records = new TreeMap<>();
 
@@ -60,7 +66,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     private enum Origin {
         CONVERSION,
-        RESTORE
+        RESTORE,
+        SALVAGE
     }
 
     /**
@@ -103,6 +110,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         this.directory = directory;
         this.cacheBytes = cacheBytes;
         this.listener = listener;
+        this.salvager = new StoreSalvager(database, directory, cacheBytes, usableBytes, stepBytes);
         this.converter =
                 new StoreConverter(
                         database, directory, cacheBytes, usableBytes, stepBytes, listener);
@@ -152,9 +160,56 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     /** See {@link Database#apply(long, Bytes, ResultBudget)}. */
     public Result apply(long index, Bytes command, ResultBudget budget) {
-        Result result = database.apply(index, command, budget);
+        Result result;
+        try {
+            result = database.apply(index, command, budget);
+        } catch (EngineException failure) {
+            DatabaseEngine damaged = current;
+            DatabaseEngine copy =
+                    damaged != null && failure.isCorruption() ? salvager.salvageNow() : null;
+            if (damaged == null || copy == null) {
+                throw failure;
+            }
+            switchToCopy(damaged, copy);
+            result = database.apply(index, command, budget);
+        }
         converter.keepPace();
+        salvager.limitQueue();
         return result;
+    }
+
+    private void switchToCopy(DatabaseEngine damaged, DatabaseEngine copy) {
+        String found = describeCorruption(damaged);
+        damaged.copyResultsTo(copy);
+        switchTo(copy, database.auth(), Origin.SALVAGE);
+        LOG.log(
+                Level.WARNING,
+                found
+                        + "; derived the store again from its intact records, and lost no data."
+                        + " Check this member's disk");
+    }
+
+    private static @Nullable String describeCorruption(DatabaseEngine engine) {
+        EngineException corruption = engine.corruption();
+        if (corruption == null) {
+            return null;
+        }
+        String message = String.valueOf(corruption.getMessage());
+        return message.startsWith(CORRUPT) ? message : CORRUPT + message;
+    }
+
+    /** Describes a corruption once the database has failed to repair it from its own records. */
+    @Override
+    public @Nullable String damage() {
+        DatabaseEngine engine = current;
+        return engine != null && salvager.hasFailed() ? describeCorruption(engine) : null;
+    }
+
+    @Override
+    public boolean isCausedByDamage(Throwable thrown) {
+        return current != null
+                && thrown instanceof EngineException failure
+                && failure.isCorruption();
     }
 
     @Override
@@ -217,7 +272,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
      * step that ends the conversion makes {@link #isDurable} true, and a {@link #commit} must
      * follow.
      *
-     * @throws EngineException if any thread has met a failure in the engine
+     * @throws EngineException if any thread has met a failure other than corruption in the engine
      */
     @Override
     public boolean maintain() {
@@ -226,14 +281,27 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         if (engine == null) {
             return maintainOnHeap();
         }
-        engine.requireIntact();
+        engine.requireWorking();
         engine.pollFlushes();
+        DatabaseEngine copy = engine.corruption() == null ? null : salvager.maintain();
+        if (copy != null) {
+            switchToCopy(engine, copy);
+            commit(committed);
+            return true;
+        }
         // On a full disk a write would wait, and linearizable reads with it.
         if (engine.engine().isDiskFull()) {
             return false;
         }
-        boolean more = database.maintain();
-        return engine.deleteResults(discardedResultsUpTo) || more;
+        boolean more = database.maintain() || salvager.hasWork();
+        try {
+            return engine.deleteResults(discardedResultsUpTo) || more;
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+            return more;
+        }
     }
 
     private boolean maintainOnHeap() {
@@ -357,6 +425,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public Loader restorer(int clusterVersion) {
         converter.cancel();
+        salvager.cancel();
         if (restorer != null) {
             restorer.close();
             restorer = null;

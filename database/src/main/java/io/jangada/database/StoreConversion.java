@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies a store from the heap into an engine, in small steps, while commands continue. It copies a
- * snapshot, and then applies the commands that came after it. Owned by the apply thread.
+ * Copies a store into an engine, in small steps, while commands continue. It copies a snapshot, and
+ * then applies the commands that came after it. Owned by the apply thread.
  */
 final class StoreConversion implements AutoCloseable {
 
@@ -61,10 +61,10 @@ final class StoreConversion implements AutoCloseable {
 
     private @Nullable CompletableFuture<Void> flush;
 
-    /** Starts to copy {@code from} into an empty engine. */
-    StoreConversion(Store from, StorageEngine engine, long cacheBytes) {
+    /** Starts to copy {@code source} into an empty engine. */
+    StoreConversion(Image source, StorageEngine engine, long cacheBytes) {
         this.engine = engine;
-        this.source = from.snapshot();
+        this.source = source;
         this.leases = source.leases().iterator();
         this.assembly =
                 Assembly.onEngine(
@@ -79,6 +79,11 @@ final class StoreConversion implements AutoCloseable {
 
     StorageEngine engine() {
         return engine;
+    }
+
+    /** Leaves the events within each revision in key order, which reads no change. */
+    void skipEventOrders() {
+        eventOrdersCopied = true;
     }
 
     /** Queues a command that is being applied to the old store. */
@@ -180,7 +185,7 @@ final class StoreConversion implements AutoCloseable {
                         && store.compactRevision() == original.compactRevision()
                         && store.bytes() == original.bytes()
                         && store.keys() == original.keys(),
-                "the store on disk differs from the store in memory after the conversion");
+                "the copy of the store differs from the original");
         return new DatabaseEngine(engine, store);
     }
 

@@ -3,6 +3,7 @@ package io.jangada.database;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StorageEngine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +78,8 @@ final class StoreConverter {
             return null;
         }
         try {
-            conversion = new StoreConversion(store, directory.create(), cacheBytes);
+            StorageEngine engine = directory.create();
+            conversion = new StoreConversion(store.snapshot(), engine, cacheBytes);
         } catch (EngineException failure) {
             if (usableBytes.getAsLong() >= reserveBytes()) {
                 throw failure;

@@ -317,17 +317,14 @@ final class DurableDatabaseTest {
     }
 
     @Test
-    void maintenanceThrowsTheCorruptionThatAnotherThreadMet() {
+    void reportsTheCorruptionThatAnotherThreadMet() {
         log.apply(database, 50);
         while (database.maintain()) {}
 
         directory.memory.corrupt("000012.sst");
+        while (database.maintain()) {}
 
-        assertThatThrownBy(database::maintain)
-                .isInstanceOfSatisfying(
-                        EngineException.class,
-                        failure -> assertThat(failure.isCorruption()).isTrue())
-                .hasMessageContaining("000012.sst");
+        assertThat(database.damage()).contains("000012.sst");
     }
 
     @Test

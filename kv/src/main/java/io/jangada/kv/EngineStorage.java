@@ -55,6 +55,9 @@ final class EngineStorage implements VersionStorage {
 
     private boolean awaitsCommit;
 
+    /** The reasons not to collect garbage: corruption in its way, or a {@link DerivedKeyIndex}. */
+    private int collectorHolds;
+
     static Store open(StorageEngine engine, long cacheBytes, boolean writable) {
         EngineStorage storage = new EngineStorage(engine, new EngineMemory(cacheBytes), writable);
         return new Store(storage, storage.committed, storage.readLeases());
@@ -328,10 +331,10 @@ final class EngineStorage implements VersionStorage {
     public boolean collectGarbage(long compacted, int steps) {
         requireWritable();
         boolean more = false;
-        if (collector.hasGarbage(committed.compactRevision())) {
+        if (collectorHolds == 0 && collector.hasGarbage(committed.compactRevision())) {
             long floor = pins.raiseFloor(committed.compactRevision());
             if (collector.hasGarbage(floor)) {
-                collector.collect(floor, steps);
+                collectUntilCorruption(floor, steps);
                 more = collector.hasGarbage(floor);
                 if (!awaitsCommit) {
                     buffer.write();
@@ -342,5 +345,30 @@ final class EngineStorage implements VersionStorage {
             reclaimer.poll(committed);
         }
         return more;
+    }
+
+    /** Garbage does no harm but for its space, and {@link #failure} reports the corruption. */
+    private void collectUntilCorruption(long floor, int steps) {
+        try {
+            collector.collect(floor, steps);
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+            holdCollector();
+        }
+    }
+
+    void holdCollector() {
+        collectorHolds++;
+    }
+
+    void releaseCollector() {
+        collectorHolds--;
+    }
+
+    /** The records, with the writes that the engine has not received. */
+    EngineReader buffered() {
+        return buffered;
     }
 }

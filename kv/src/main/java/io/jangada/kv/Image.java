@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A snapshot of a store between two commands: its revisions, its leases and every uncompacted
@@ -138,6 +139,19 @@ public final class Image implements AutoCloseable {
             versions = histories.next().retainedVersions(pin.revision(), revision).iterator();
         }
         return load(versions.next());
+    }
+
+    /** Like {@link #reopen}, on other records of the same versions. */
+    Image reopen(Function<Pin, VersionReader> readers) {
+        return new Image(
+                pin,
+                readers.apply(pin),
+                keyOrderUntil,
+                revision,
+                full,
+                leases,
+                hasGarbage,
+                readsValues);
     }
 
     private KeyValue load(Version version) {

@@ -103,6 +103,11 @@ final class LeaseTable {
      */
     record Snapshot(long keeper, long grants, SortedLeases all) {}
 
+    /** Takes back the removal of a lease whose keys could not be deleted. */
+    void undoRemove(Snapshot before) {
+        byId = before.all;
+    }
+
     Snapshot snapshot() {
         return new Snapshot(keeper, grants, byId);
     }

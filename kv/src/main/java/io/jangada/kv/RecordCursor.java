@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.Table;
 
@@ -71,6 +72,12 @@ final class RecordCursor {
         try {
             reader.scan(table, from, to, this::add);
         } catch (RuntimeException failure) {
+            if (failure instanceof EngineException engine
+                    && engine.isCorruption()
+                    && !ahead.isEmpty()) {
+                from = after(ahead.getLast()); // The caller may stop before the damage.
+                return;
+            }
             ahead.clear();
             throw failure;
         }

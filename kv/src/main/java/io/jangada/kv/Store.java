@@ -25,7 +25,8 @@ import java.util.List;
  *
  * <p>A store on the heap never blocks. On an engine, a method that reads or writes keys may wait
  * for the disk, and throws {@link EngineException} if the engine fails. Once {@link #apply} has
- * thrown, the store must be opened again.
+ * thrown, reads and snapshots see the state before that command, and the store must be opened again
+ * for the next.
  */
 public final class Store {
 
@@ -139,7 +140,7 @@ public final class Store {
         engineStorage().writeCommits();
     }
 
-    private EngineStorage engineStorage() {
+    EngineStorage engineStorage() {
         if (!(storage instanceof EngineStorage onEngine)) {
             throw new IllegalStateException("a store on the heap has no engine to commit to");
         }
@@ -307,7 +308,13 @@ public final class Store {
         if (!leases.has(revoke.id())) {
             return Refusal.LEASE_NOT_FOUND;
         }
-        writer.revoke(revoke.id());
+        LeaseTable.Snapshot before = leases.snapshot();
+        try {
+            writer.revoke(revoke.id());
+        } catch (EngineException failure) {
+            leases.undoRemove(before);
+            throw failure;
+        }
         return new Result.Done(writer.revision());
     }
 

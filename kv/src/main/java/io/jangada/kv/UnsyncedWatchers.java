@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.EngineException;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -33,6 +35,10 @@ final class UnsyncedWatchers {
 
     private final Consumer<Watcher> onAdvanced;
     private final Consumer<Watcher> onCompacted;
+    private final Consumer<Watcher> onUnreadable;
+
+    /** The steps in which groups share no read, because a shared one has met corruption. */
+    private int separateSteps;
 
     /** The longest-waiting group first. */
     private final SequencedMap<CatchUpPosition, List<Watcher>> groups = new LinkedHashMap<>();
@@ -45,8 +51,13 @@ final class UnsyncedWatchers {
     /**
      * @param onAdvanced takes over a watcher whose next revision has risen
      * @param onCompacted cancels a watcher
+     * @param onUnreadable removes a watcher that has given up on corrupt events
      */
-    UnsyncedWatchers(Consumer<Watcher> onAdvanced, Consumer<Watcher> onCompacted) {
+    UnsyncedWatchers(
+            Consumer<Watcher> onAdvanced,
+            Consumer<Watcher> onCompacted,
+            Consumer<Watcher> onUnreadable) {
+        this.onUnreadable = onUnreadable;
         this.onAdvanced = onAdvanced;
         this.onCompacted = onCompacted;
     }
@@ -87,6 +98,7 @@ final class UnsyncedWatchers {
             return;
         }
         Runnable delivery;
+        int groupSize = watchers.size();
         try (Pin pin = pinBefore(store, next)) {
             if (pin == null) {
                 watchers.forEach(onCompacted);
@@ -95,10 +107,31 @@ final class UnsyncedWatchers {
             try {
                 delivery = read(store, pin, watchers, until);
             } catch (RuntimeException | Error failed) {
+                if (failed instanceof EngineException engine && engine.isCorruption()) {
+                    onCorruption(watchers, watchers.size() > groupSize, engine);
+                    return;
+                }
                 watchers.forEach(this::add);
                 throw failed;
             }
             delivery.run();
+        }
+    }
+
+    private void onCorruption(List<Watcher> watchers, boolean shared, EngineException corruption) {
+        boolean unhandled = false;
+        for (Watcher watcher : watchers) {
+            if (!shared && watcher.listener.unreadable()) {
+                onUnreadable.accept(watcher);
+            } else {
+                add(watcher);
+                unhandled = true;
+            }
+        }
+        if (shared) {
+            separateSteps = groups.size();
+        } else if (unhandled) {
+            throw corruption;
         }
     }
 
@@ -125,7 +158,9 @@ final class UnsyncedWatchers {
             EventDelivery events = EventDelivery.of(store, pin, first.filter, located);
             return () -> watchers.forEach(each -> deliver(each, events, next));
         }
-        if (groups.size() > SEPARATE_GROUPS_MAX) {
+        if (separateSteps > 0) {
+            separateSteps--;
+        } else if (groups.size() > SEPARATE_GROUPS_MAX) {
             takeGroupsNear(store, next, until, watchers);
         }
         WatcherIndex index = WatcherIndex.of(watchers);

@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class ValueScanner {
         if (version.isInline()) {
             return reader.load(version);
         }
-        RecordCursor.Entry next = ahead == null ? null : ahead.poll();
+        RecordCursor.Entry next = pollAhead();
         if (next != null
                 && Arrays.equals(next.key(), Records.valueKey(version.id()))
                 && next.value().length == version.valueSize()) {
@@ -45,5 +46,17 @@ final class ValueScanner {
                         : reader.cursor(Table.VALUES, Records.valueKey(lastId + 1), null)
                                 .startWithOne();
         return reader.load(version); // This also reports a value that is missing or corrupt.
+    }
+
+    /** A scan also passes over deleted values, whose damage must not fail the walk. */
+    private RecordCursor.@Nullable Entry pollAhead() {
+        try {
+            return ahead == null ? null : ahead.poll();
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+            return null;
+        }
     }
 }

@@ -38,6 +38,16 @@ public final class Watcher {
 
         /** The next revision that the watcher needs was compacted. The watcher is cancelled. */
         void compacted(long compactRevision);
+
+        /**
+         * The watcher's next events are corrupt on disk.
+         *
+         * @return true to cancel the watcher. By default it stays, and {@link Watches#doWork}
+         *     throws
+         */
+        default boolean unreadable() {
+            return false;
+        }
     }
 
     enum State {

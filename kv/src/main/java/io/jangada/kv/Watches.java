@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.EngineException;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -33,7 +35,8 @@ public final class Watches {
 
     private final WatcherIndex synced = new WatcherIndex();
 
-    private final UnsyncedWatchers unsynced = new UnsyncedWatchers(this::classify, this::cancel);
+    private final UnsyncedWatchers unsynced =
+            new UnsyncedWatchers(this::classify, this::cancel, this::markRemoved);
 
     private Store store;
 
@@ -167,6 +170,13 @@ public final class Watches {
         boolean more;
         try {
             more = dispatchSynced();
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+            switchStore(
+                    store); // Each group reads for itself, so only those that need the data fail.
+            more = true;
         } finally {
             // Run these after the delivery, so that a progress request sees every visible change.
             for (Runnable each = tasks.poll(); each != null; each = tasks.poll()) {

@@ -5,12 +5,17 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
 /** A {@link Counter} that stores its sum by itself, and loses what it has not flushed. */
 public final class DurableCounter implements DurableStateMachine<Long> {
+    /** The amount whose command needs the damaged data. */
+    static final long READS_DAMAGE = 1000;
+
     record State(Position position, long sum, TreeMap<Long, Bytes> results) {
         static final State INITIAL = new State(Position.NONE, 0, new TreeMap<>());
     }
@@ -28,6 +33,10 @@ public final class DurableCounter implements DurableStateMachine<Long> {
         boolean savesResults = true;
         boolean seekable = true;
         boolean unreadable;
+
+        /** Until a restore, the machine reports damage and fails at {@link #READS_DAMAGE}. */
+        boolean damaged;
+
         volatile boolean diskFull;
 
         /** Snapshots are padded with this many bytes, which differ from snapshot to snapshot. */
@@ -122,7 +131,21 @@ public final class DurableCounter implements DurableStateMachine<Long> {
     @Override
     public Long apply(long index, Bytes command) {
         largestBatch = Math.max(largestBatch, ++batchCommands);
+        if (storage.damaged && command.text().equals(Long.toString(READS_DAMAGE))) {
+            counter.sum++; // half applied
+            throw new UncheckedIOException(new IOException("bad sector"));
+        }
         return counter.apply(index, command);
+    }
+
+    @Override
+    public @Nullable String damage() {
+        return storage.damaged ? "bad sector" : null;
+    }
+
+    @Override
+    public boolean isCausedByDamage(Throwable thrown) {
+        return thrown instanceof UncheckedIOException;
     }
 
     @Override
@@ -226,6 +249,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
             }
             counter.sum = Long.parseLong(fields[0]);
             results.clear();
+            storage.damaged = false;
         });
     }
 }

@@ -173,6 +173,14 @@ final class EngineFiles {
         return target;
     }
 
+    /** Returns whether an engine had been set aside. */
+    boolean deleteSetAside() throws IOException {
+        Path target = root.resolve(SET_ASIDE);
+        boolean exists = Files.exists(target);
+        deleteTree(target);
+        return exists;
+    }
+
     static void deleteTree(Path top) throws IOException {
         if (Files.exists(top)) {
             try (Stream<Path> tree = Files.walk(top)) {

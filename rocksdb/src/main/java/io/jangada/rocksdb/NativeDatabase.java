@@ -50,7 +50,11 @@ final class NativeDatabase implements AutoCloseable {
     enum Mode {
         CREATE,
         READ_WRITE,
-        READ_ONLY
+        READ_ONLY,
+        WITHOUT_COMPACTIONS,
+        /** Without compactions, and a table file that cannot be opened fails only its readers. */
+        UNCHECKED,
+        UNCHECKED_READ_ONLY
     }
 
     private NativeDatabase(
@@ -66,14 +70,15 @@ final class NativeDatabase implements AutoCloseable {
 
     static NativeDatabase open(Path directory, RocksDbOptions options, Mode mode) {
         List<ColumnFamilyHandle> families = new ArrayList<>();
-        var settings = options.database(mode == Mode.CREATE);
+        var settings = options.database(mode);
+        var tables = options.families(mode == Mode.CREATE || mode == Mode.READ_WRITE);
         NativePath nativePath = NativePath.of(directory);
         String path = nativePath.text();
         try {
             RocksDB db =
-                    mode == Mode.READ_ONLY
-                            ? RocksDB.openReadOnly(settings, path, options.families(), families)
-                            : RocksDB.open(settings, path, options.families(), families);
+                    mode == Mode.READ_ONLY || mode == Mode.UNCHECKED_READ_ONLY
+                            ? RocksDB.openReadOnly(settings, path, tables, families)
+                            : RocksDB.open(settings, path, tables, families);
             return new NativeDatabase(directory, nativePath, db, List.copyOf(families));
         } catch (RocksDBException error) {
             nativePath.close();
@@ -83,6 +88,20 @@ final class NativeDatabase implements AutoCloseable {
 
     ColumnFamilyHandle family(Table table) {
         return Objects.requireNonNull(byTable.get(table));
+    }
+
+    /** The table files that the database uses now; none once it is closed. */
+    List<Path> tableFiles() {
+        if (!tryAcquire()) {
+            return List.of();
+        }
+        try {
+            return db.getLiveFilesMetaData().stream()
+                    .map(table -> Path.of(directory.toString(), table.fileName()))
+                    .toList();
+        } finally {
+            release();
+        }
     }
 
     /** Begins a use; returns false if the database is closing. */

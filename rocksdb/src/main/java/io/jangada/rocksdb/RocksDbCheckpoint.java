@@ -127,7 +127,8 @@ final class RocksDbCheckpoint implements Checkpoint {
             target.position(target.position() + length);
             return length;
         } catch (IOException error) {
-            throw RocksDbErrors.translate(directory, error);
+            throw RocksDbErrors.translateRead(
+                    directory, Objects.requireNonNull(part.file()), error);
         }
     }
 

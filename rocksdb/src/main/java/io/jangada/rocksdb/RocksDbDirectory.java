@@ -30,6 +30,9 @@ public final class RocksDbDirectory implements EngineDirectory {
     /** More than the files of an empty engine take. */
     private static final long NEW_ENGINE_BYTES = 1 << 20;
 
+    /** What an import leaves beyond the headroom if it can: a segment of the log, and a margin. */
+    private static final long IMPORT_SPARE_BYTES = 80 << 20;
+
     private static final System.Logger LOG = System.getLogger(RocksDbDirectory.class.getName());
 
     private final Path root;
@@ -159,14 +162,21 @@ public final class RocksDbDirectory implements EngineDirectory {
      * Reads one of the {@link #tableFiles} from disk, and checks the checksum of every block. A
      * file that the engine no longer uses passes. Thread-safe.
      *
-     * @throws EngineException if the file is corrupt or cannot be read; the engine keeps working
+     * @throws EngineException if the file is corrupt or cannot be read. The engine keeps working,
+     *     and reports a corruption as its {@link StorageEngine#failure}
      */
     public void verifyTable(Path file) {
         try {
             TableVerifier.verify(file);
         } catch (RocksDBException error) {
-            if (tableFiles().contains(file)) {
-                throw RocksDbErrors.translate(root, error);
+            for (RocksDbEngine engine : activeEngines()) {
+                if (engine.tableFiles().contains(file)) {
+                    EngineException found = RocksDbErrors.translate(root, error);
+                    if (found.isCorruption()) {
+                        engine.record(found);
+                    }
+                    throw found;
+                }
             }
         }
     }
@@ -198,8 +208,15 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     private RocksDbEngine openEngine(Path directory, NativeDatabase.Mode mode) {
-        RocksDbEngine engine =
-                new RocksDbEngine(NativeDatabase.open(directory, options(), mode), this, space);
+        DamageRecord damage = new DamageRecord(directory);
+        NativeDatabase database;
+        if (directory.equals(active) && !readOnly) {
+            damage.load();
+            database = EngineOpener.open(directory, options(), damage);
+        } else {
+            database = NativeDatabase.open(directory, options(), mode);
+        }
+        RocksDbEngine engine = new RocksDbEngine(database, this, space, damage);
         engines.add(engine);
         if (!readOnly) {
             engine.startErrorPolling();
@@ -224,6 +241,10 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     long memoryBytes() {
         return memoryBytes;
+    }
+
+    boolean isReadOnly() {
+        return readOnly;
     }
 
     void requireWritable() {
@@ -264,11 +285,47 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     @Override
     public CheckpointImport startImport() {
+        requireWritable();
+        makeRoomForImport();
         awaitRoomForEngine();
         synchronized (this) {
             RocksDbImport started = new RocksDbImport(createEngineDirectory(), this, space);
             imports.add(started);
             return started;
+        }
+    }
+
+    /**
+     * Deletes the engine that was set aside, and then a damaged active one, if an import is about
+     * to fill the disk. A member imports only a snapshot that it has stored and verified, and
+     * imports it again after a crash.
+     */
+    void makeRoomForImport() {
+        if (hasRoomForImport()) {
+            return;
+        }
+        deleteSetAside();
+        if (!hasRoomForImport() && activeEngines().stream().anyMatch(RocksDbEngine::isDamaged)) {
+            String unused = setAside();
+            deleteSetAside();
+        }
+    }
+
+    private boolean hasRoomForImport() {
+        return space.measure() >= space.headroomBytes() + IMPORT_SPARE_BYTES;
+    }
+
+    private synchronized void deleteSetAside() {
+        try {
+            if (files.deleteSetAside()) {
+                LOG.log(
+                        Level.WARNING,
+                        "deleted the corrupt store in "
+                                + root
+                                + " to make room for its replacement");
+            }
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(root, error);
         }
     }
 

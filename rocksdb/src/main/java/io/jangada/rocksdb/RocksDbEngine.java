@@ -10,9 +10,11 @@ import io.jangada.kv.engine.WriteBatch;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,8 @@ import java.util.concurrent.atomic.AtomicReference;
 /** One RocksDB as a {@link StorageEngine}, with a column family for each table and no log. */
 final class RocksDbEngine implements StorageEngine {
 
+    private static final System.Logger LOG = System.getLogger(RocksDbEngine.class.getName());
+
     private static final long ERROR_POLL_MILLIS = 250;
 
     /** The free space is measured at each poll, and after this many written bytes. */
@@ -43,6 +47,7 @@ final class RocksDbEngine implements StorageEngine {
     private final NativeDatabase database;
     private final RocksDbDirectory owner;
     private final DiskSpace space;
+    private final DamageRecord damage;
     private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
     private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
@@ -64,8 +69,10 @@ final class RocksDbEngine implements StorageEngine {
         void run() throws RocksDBException;
     }
 
-    RocksDbEngine(NativeDatabase database, RocksDbDirectory owner, DiskSpace space) {
+    RocksDbEngine(
+            NativeDatabase database, RocksDbDirectory owner, DiskSpace space, DamageRecord damage) {
         this.space = space;
+        this.damage = damage;
         this.database = database;
         this.owner = owner;
         this.reader = new RocksDbReader(database, database.reading, this::record);
@@ -74,6 +81,11 @@ final class RocksDbEngine implements StorageEngine {
 
     /** Starts to look for errors of RocksDB's own threads, which only a write reports. */
     void startErrorPolling() {
+        String known = damage.first();
+        if (known != null) {
+            failure.set(EngineException.corruption(known, null));
+            compactIntactTablesOnly();
+        }
         var unused =
                 flusher.scheduleWithFixedDelay(
                         this::poll, ERROR_POLL_MILLIS, ERROR_POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -99,7 +111,10 @@ final class RocksDbEngine implements StorageEngine {
             }
             diskFull = false;
             if (!RocksDbErrors.isIncomplete(error)) {
-                EngineException unused = record(error);
+                EngineException found = record(error);
+                if (found.isCorruption()) {
+                    record(RocksDbErrors.needsReopening(found));
+                }
             }
         } finally {
             database.release();
@@ -196,6 +211,7 @@ final class RocksDbEngine implements StorageEngine {
                 compactor,
                 () -> {
                     flushNow();
+                    verifyBeforeCompaction();
                     database.families.forEach(this::compact);
                     refillCache();
                 });
@@ -214,6 +230,21 @@ final class RocksDbEngine implements StorageEngine {
         Visitor counter = (key, value) -> room.addAndGet(-key.length - value.length) > 0;
         reader.scan(Table.KEYS, new byte[0], null, counter);
         reader.scan(Table.VALUES, new byte[0], null, counter);
+    }
+
+    private void verifyBeforeCompaction() {
+        for (Path file : tableFiles()) {
+            if (database.isClosing()) {
+                throw RocksDbErrors.closed(directory());
+            }
+            try {
+                TableVerifier.verifyCached(file);
+            } catch (RocksDBException error) {
+                if (tableFiles().contains(file)) {
+                    throw record(error);
+                }
+            }
+        }
     }
 
     private void compact(ColumnFamilyHandle family) {
@@ -257,16 +288,7 @@ final class RocksDbEngine implements StorageEngine {
 
     /** The table files that the engine uses now; none once it is closed. */
     List<Path> tableFiles() {
-        if (!database.tryAcquire()) {
-            return List.of();
-        }
-        try {
-            return database.db.getLiveFilesMetaData().stream()
-                    .map(table -> directory().resolve(Path.of(table.fileName()).getFileName()))
-                    .toList();
-        } finally {
-            database.release();
-        }
+        return database.tableFiles();
     }
 
     private void callWhenSpaceIsFree(Call call) {
@@ -306,7 +328,13 @@ final class RocksDbEngine implements StorageEngine {
             if (RocksDbErrors.isDiskFull(error)) {
                 return false;
             }
-            throw record(error);
+            EngineException found = record(error);
+            if (found.isCorruption() && !owner.isReadOnly()) {
+                pollError(); // The error may be that of a compaction, and not of this call.
+                EngineException fatal = failure.get();
+                throw fatal == null || fatal.isCorruption() ? found : fatal;
+            }
+            throw found;
         } finally {
             database.release();
         }
@@ -321,8 +349,46 @@ final class RocksDbEngine implements StorageEngine {
         return translated;
     }
 
-    private void record(EngineException error) {
-        failure.compareAndSet(null, error);
+    /** Any other failure replaces a corruption, because the engine keeps working after that. */
+    void record(EngineException error) {
+        if (error.isCorruption()
+                && damage.put(String.valueOf(error.getMessage()))
+                && !owner.isReadOnly()) {
+            compactIntactTablesOnly();
+        }
+        failure.updateAndGet(first ->
+                first == null || (first.isCorruption() && !error.isCorruption()) ? error : first);
+    }
+
+    boolean isDamaged() {
+        return damage.first() != null;
+    }
+
+    /** Keeps compactions away from the damage, now and after a restart. */
+    private synchronized void compactIntactTablesOnly() {
+        if (!database.tryAcquire()) {
+            return;
+        }
+        try {
+            damage.save();
+            for (ColumnFamilyHandle family : database.families) {
+                boolean damaged =
+                        database.db.getColumnFamilyMetaData(family).levels().stream()
+                                .flatMap(level -> level.files().stream())
+                                .anyMatch(file -> damage.mayInclude(file.fileName()));
+                database.db.setOptions(
+                        family,
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(damaged)
+                                .build());
+            }
+        } catch (RocksDBException error) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot change the compactions of " + directory() + ": " + error.getMessage());
+        } finally {
+            database.release();
+        }
     }
 
     @Override

@@ -8,9 +8,20 @@ import org.rocksdb.Status;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Classifies the errors of RocksDB and of the file system. */
 final class RocksDbErrors {
+
+    /** EIO, and the errors with which ext4 and xfs report a bad checksum of their own. */
+    private static final Pattern MEDIUM_ERROR =
+            Pattern.compile("Input/output error|I/O error|Bad message|Structure needs cleaning");
+
+    /** How RocksDB names the calls that read. A failed write or fsync is not damage. */
+    private static final Pattern READ_CALL =
+            Pattern.compile(
+                    "(?i)while (pread|reading|prefetching|open(ing)? a? ?file for"
+                            + " (random|sequential))");
 
     private RocksDbErrors() {}
 
@@ -21,6 +32,7 @@ final class RocksDbErrors {
                 hasCode(error, Status.Code.Corruption)
                         || detail.contains("No such file or directory")
                         || detail.contains("does not exist")
+                        || (READ_CALL.matcher(detail).find() && MEDIUM_ERROR.matcher(detail).find())
                         || detail.contains("Column family not found");
         return corrupt
                 ? EngineException.corruption(corruptMessage(directory, detail), error)
@@ -32,6 +44,22 @@ final class RocksDbErrors {
                 ? EngineException.corruption(
                         corruptMessage(directory, error.getMessage() + " is missing"), error)
                 : EngineException.failure(failedMessage(directory, error.toString()), error);
+    }
+
+    /** Translates the error of a read, for which a bad sector is corruption. */
+    static EngineException translateRead(Path directory, Path file, IOException error) {
+        return MEDIUM_ERROR.matcher(String.valueOf(error.getMessage())).find()
+                ? EngineException.corruption(
+                        corruptMessage(directory, file + ": " + error.getMessage()), error)
+                : translate(directory, error);
+    }
+
+    /** RocksDB takes no more writes once one of its own compactions has met {@code corruption}. */
+    static EngineException needsReopening(EngineException corruption) {
+        return EngineException.failure(
+                corruption.getMessage()
+                        + "; a compaction has read that, so the engine must be opened again",
+                corruption);
     }
 
     private static String corruptMessage(Path directory, String detail) {

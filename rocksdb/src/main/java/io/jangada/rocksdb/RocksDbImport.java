@@ -45,6 +45,7 @@ final class RocksDbImport implements CheckpointImport {
     @Override
     public synchronized void write(ByteBuffer chunk) {
         requireOpen();
+        owner.makeRoomForImport();
         space.await(chunk.remaining() + DiskSpace.MARGIN_BYTES, this::requireOpen);
         try {
             while (chunk.hasRemaining()) {

@@ -37,7 +37,9 @@ final class RocksDbOptions implements AutoCloseable {
 
     private final List<AbstractNativeReference> resources = new ArrayList<>();
     private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
+    private final List<ColumnFamilyDescriptor> familiesWithoutCompactions = new ArrayList<>();
     private final DBOptions existing;
+    private final DBOptions unchecked;
     private final DBOptions creating;
 
     RocksDbOptions(long memoryBytes) {
@@ -45,11 +47,17 @@ final class RocksDbOptions implements AutoCloseable {
         long writeBufferBytes = writeBufferBytes(memoryBytes);
         WriteBufferManager buffers = own(new WriteBufferManager(writeBufferBytes, cache));
         existing = database(buffers);
+        unchecked = database(buffers).setParanoidChecks(false);
         creating = database(buffers).setCreateIfMissing(true).setCreateMissingColumnFamilies(true);
         for (Table table : Table.values()) {
             families.add(
                     new ColumnFamilyDescriptor(
                             familyName(table), family(table, cache, writeBufferBytes)));
+            familiesWithoutCompactions.add(
+                    new ColumnFamilyDescriptor(
+                            familyName(table),
+                            family(table, cache, writeBufferBytes)
+                                    .setDisableAutoCompactions(true)));
         }
     }
 
@@ -122,13 +130,17 @@ final class RocksDbOptions implements AutoCloseable {
         return resource;
     }
 
-    DBOptions database(boolean create) {
-        return create ? creating : existing;
+    DBOptions database(NativeDatabase.Mode mode) {
+        return switch (mode) {
+            case CREATE -> creating;
+            case READ_WRITE, READ_ONLY, WITHOUT_COMPACTIONS -> existing;
+            case UNCHECKED, UNCHECKED_READ_ONLY -> unchecked;
+        };
     }
 
     /** The column families, in the order of {@link Table}. */
-    List<ColumnFamilyDescriptor> families() {
-        return families;
+    List<ColumnFamilyDescriptor> families(boolean compacting) {
+        return compacting ? families : familiesWithoutCompactions;
     }
 
     /** Call this only after all engines are closed. */

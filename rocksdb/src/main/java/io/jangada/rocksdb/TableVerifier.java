@@ -23,6 +23,11 @@ final class TableVerifier {
         }
     }
 
+    /** Reads what a compaction would read, and leaves it in the page cache for that. */
+    static void verifyCached(Path file) throws RocksDBException {
+        verify(file, false);
+    }
+
     private static void verify(Path file, boolean direct) throws RocksDBException {
         try (Options options = new Options()) {
             options.setUseDirectReads(direct)

@@ -113,7 +113,7 @@ class RocksDbDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CURRENT", "MANIFEST-.*", ".*\\.sst"})
+    @ValueSource(strings = {"CURRENT", "MANIFEST-.*"})
     void reportsMissingFileAsCorruptionAndSetsTheRestAside(String pattern) throws IOException {
         directory.close();
         Path missing = file(pattern);

@@ -175,23 +175,22 @@ final class StoreDirectoryTest {
                 client.put("more", "x".repeat(1 << 20));
             }
         }
+        StoreFiles.deleteManifest(data);
+        assertRefused("MANIFEST");
+        assertThat(data.resolve("store/corrupt")).doesNotExist();
         StoreFiles.delete(data);
 
         assertRefused(data.resolve("store") + ", which is missing or empty");
     }
 
     @Test
-    void leavesACorruptStoreInPlaceAndNamesTheFile() throws Exception {
+    void rebuildsAStoreThatCannotBeOpenedFromItsCompleteLog() throws Exception {
         fill(data);
-        Path table = StoreFiles.largestTable(data);
-        byte[] intact = Files.readAllBytes(table);
-        Files.write(table, new byte[10]);
+        StoreFiles.deleteManifest(data);
 
-        assertRefused(table.getFileName().toString());
         assertRefused("no other member can replace it", "--force-new-cluster");
-
-        Files.write(table, intact);
         assertServesKeys();
+        assertThat(data.resolve("store/corrupt")).isNotEmptyDirectory();
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -48,6 +49,34 @@ public final class StoreFiles {
             for (File table : list(engine, ".*[.]sst")) {
                 try {
                     flipMiddle(table.toPath());
+                } catch (NoSuchFileException _) {
+                    // A compaction has replaced it.
+                }
+            }
+        }
+    }
+
+    /** Deletes the manifest of a stopped member's engine, which then cannot be opened. */
+    public static void deleteManifest(Path data) throws IOException {
+        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+            for (File manifest : list(engine, "MANIFEST-.*")) {
+                Files.delete(manifest.toPath());
+            }
+        }
+    }
+
+    /**
+     * Overwrites the start of each finished table of keys. The member may be running. Idempotent.
+     */
+    public static void corruptKeys(Path data) throws IOException {
+        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+            for (File table : list(engine, ".*[.]sst")) {
+                try {
+                    // The property "rocksdb.column.family.name" follows a file's data.
+                    if (Files.readString(table.toPath(), StandardCharsets.ISO_8859_1)
+                            .contains("namekeys")) {
+                        Files.write(table.toPath(), new byte[8], StandardOpenOption.WRITE);
+                    }
                 } catch (NoSuchFileException _) {
                     // A compaction has replaced it.
                 }

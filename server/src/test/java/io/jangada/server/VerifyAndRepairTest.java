@@ -203,7 +203,7 @@ final class VerifyAndRepairTest {
         assertThat(verify.exit()).isEqualTo(1);
         assertThat(verify.out())
                 .containsPattern("  DAMAGED        store: .*" + table)
-                .contains("the server will stop as soon as it reads the corrupt data");
+                .contains("the server will fail the reads of the corrupt data");
         CommandResult dryRun = CommandResult.run("repair", data.toString());
         assertThat(dryRun.exit()).isEqualTo(1);
         assertThat(dryRun.out())
@@ -262,7 +262,7 @@ final class VerifyAndRepairTest {
         Path member = data.resolve("m0");
         String table = StoreFiles.corruptValues(member);
         assertThat(CommandResult.run("verify", "-w", "json", member.toString()).out())
-                .contains("\"damaged\":true,\"starts\":true,", table, "jangada repair --yes");
+                .contains("\"damaged\":true,\"starts\":true,", table, "will serve what is intact");
         CommandResult done = CommandResult.run("repair", "--yes", member.toString());
         assertThat(done.exit()).as(done.err()).isZero();
         assertThat(member.resolve("store/corrupt").resolve(table)).exists();

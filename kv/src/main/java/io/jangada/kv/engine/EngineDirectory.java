@@ -20,7 +20,10 @@ public interface EngineDirectory extends AutoCloseable {
     /** Creates an empty engine, which is not yet the active one. */
     StorageEngine create();
 
-    /** Starts to build an engine from a checkpoint. */
+    /**
+     * Starts to build an engine from a checkpoint. If the disk has no room for both, the import may
+     * close and delete an active engine that is corrupt.
+     */
     CheckpointImport startImport();
 
     /**

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * MemoryEngineDirectory#crash} can undo them. One lock guards everything.
  */
 final class MemoryEngine implements StorageEngine {
+    /** Marks a record with a bad checksum, by its identity. */
+    private static final byte[] BAD_RECORD = new byte[0];
 
     /** The record that a write replaced; {@code value} is null if there was none. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -31,6 +33,10 @@ final class MemoryEngine implements StorageEngine {
     private final ArrayDeque<PendingFlush> flushes = new ArrayDeque<>();
     private final List<Scan> scans = new ArrayList<>();
     private long writtenBatches;
+
+    /** The first bad record that was read. Unlike {@link #failure}, it fails no other call. */
+    private @Nullable EngineException damage;
+
     private boolean closed;
     private @Nullable EngineException failure;
 
@@ -58,7 +64,7 @@ final class MemoryEngine implements StorageEngine {
     @Override
     public synchronized byte @Nullable [] get(Table table, byte[] key) {
         requireUsable();
-        return tables.of(table).get(key);
+        return requireReadable(tables.of(table).get(key));
     }
 
     @Override
@@ -93,6 +99,7 @@ final class MemoryEngine implements StorageEngine {
     private synchronized Map.@Nullable Entry<byte[], byte[]> advance(Scan scan) {
         Map.Entry<byte[], byte[]> next = scan.rest.firstEntry();
         if (next != null) {
+            byte[] unused = requireReadable(next.getValue());
             scan.rest = scan.rest.tailMap(next.getKey(), false);
         }
         return next;
@@ -196,6 +203,7 @@ final class MemoryEngine implements StorageEngine {
 
     @Override
     public synchronized Checkpoint checkpoint() {
+        verify();
         flushNow();
         return tables.checkpoint();
     }
@@ -203,11 +211,35 @@ final class MemoryEngine implements StorageEngine {
     @Override
     public synchronized void verify() {
         requireUsable();
+        for (Table table : Table.values()) {
+            tables.of(table).values().forEach(this::requireReadable);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private byte @Nullable [] requireReadable(byte @Nullable [] value) {
+        if (value == BAD_RECORD) {
+            damage = EngineException.corruption("a record has a bad checksum", null);
+            throw damage;
+        }
+        return value;
+    }
+
+    synchronized boolean corruptRecord(Table table, int number) {
+        List<byte[]> keys = List.copyOf(tables.of(table).keySet());
+        return !keys.isEmpty()
+                && tables.set(table, keys.get(Math.floorMod(number, keys.size())), BAD_RECORD)
+                        != null;
+    }
+
+    /** The failure that also keeps the engine from being opened again. */
+    synchronized @Nullable EngineException permanentFailure() {
+        return failure;
     }
 
     @Override
     public synchronized @Nullable EngineException failure() {
-        return failure;
+        return failure == null ? damage : failure;
     }
 
     synchronized void fail(EngineException cause) {

@@ -72,6 +72,16 @@ public final class MemoryEngineDirectory implements EngineDirectory {
         }
     }
 
+    /**
+     * Makes each read of one record of the active engine fail, until it is overwritten or deleted.
+     *
+     * @param number the record's place in key order, modulo the size of the table
+     * @return false if the table is empty, or no engine is active
+     */
+    public synchronized boolean corruptRecord(Table table, int number) {
+        return active != null && active.corruptRecord(table, number);
+    }
+
     private synchronized List<MemoryEngine> openEngines() {
         engines.removeIf(MemoryEngine::isClosed);
         return List.copyOf(engines);
@@ -82,7 +92,7 @@ public final class MemoryEngineDirectory implements EngineDirectory {
         close();
         synchronized (this) {
             if (active != null) {
-                EngineException failure = active.failure();
+                EngineException failure = active.permanentFailure();
                 if (failure != null) {
                     throw failure;
                 }

@@ -49,7 +49,9 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
 
     /**
      * Returns the first corruption or I/O error that any thread has met in this engine, including
-     * the engine's own threads; null if there is none. Never throws.
+     * the engine's own threads; null if there is none. After a corruption, only the calls that read
+     * the corrupt data fail, and a later failure of another kind is returned in its place. Never
+     * throws.
      */
     @Nullable EngineException failure();
 

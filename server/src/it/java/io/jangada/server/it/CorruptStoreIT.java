@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -62,15 +60,15 @@ final class CorruptStoreIT {
     }
 
     @Test
-    void memberIsRebuiltFromItsPeersAndStopsOnceItIsAlone() throws IOException {
+    void memberIsRebuiltFromItsPeersAndKeepsServingOnceItIsAlone() throws IOException {
         awaitCheckpoint();
         String file = StoreFiles.corruptValues(cluster.data(VICTIM));
         readUntilItFails();
 
-        awaitRebuild(1);
-        assertThat(metric(VICTIM, "jangada_snapshots_restored_total")).isPositive();
+        awaitLog("the damaged state was replaced");
+        cluster.awaitServing(VICTIM);
         assertThat(cluster.member(VICTIM).log()).contains(file);
-        assertThat(cluster.data(VICTIM).resolve("store/corrupt").resolve(file)).exists();
+        assertThat(cluster.data(VICTIM).resolve("store/corrupt")).doesNotExist();
         RandomValues.check(cluster.client(VICTIM), VALUES);
 
         stop(VICTIM);
@@ -89,22 +87,25 @@ final class CorruptStoreIT {
         file = StoreFiles.corruptValues(cluster.data(VICTIM));
         readUntilItFails();
 
-        assertStopsWith(file, "no other member can replace it");
+        awaitLog("no other member can replace it");
+        cluster.client(VICTIM).put("intact", "");
         assertThat(StoreFiles.largestTable(cluster.data(VICTIM))).hasFileName(file);
     }
 
+    /** Each checkpoint adds a table of keys, and RocksDB compacts them once it has four. */
     @Test
-    @Tag("slow")
-    void memberStopsAtTheFourthCorruptionWithinAnHour() throws IOException {
-        for (int rebuilds = 1; rebuilds <= 3; rebuilds++) {
-            String _ = StoreFiles.corruptValues(cluster.data(VICTIM));
-            readUntilItFails();
-            awaitRebuild(rebuilds);
+    void memberSurvivesACompactionThatMeetsTheDamage() throws IOException {
+        awaitCheckpoint();
+        for (int round = 0; !cluster.member(VICTIM).log().contains("on the same store"); round++) {
+            assertThat(round).as("rounds until a compaction").isLessThan(1000);
+            StoreFiles.corruptKeys(cluster.data(VICTIM));
+            client.put("filler", "");
         }
-        String file = StoreFiles.corruptValues(cluster.data(VICTIM));
-        readUntilItFails();
 
-        assertStopsWith(file, "corrupt again after 3 rebuilds");
+        awaitLog("derived the store again");
+        cluster.awaitServing(VICTIM);
+        RandomValues.check(cluster.client(VICTIM), VALUES);
+        assertThat(cluster.data(VICTIM).resolve("store/corrupt")).doesNotExist();
     }
 
     @Test
@@ -113,11 +114,10 @@ final class CorruptStoreIT {
         awaitCheckpoint();
         cluster.kill(0, 1);
         stop(VICTIM);
-        Path table = StoreFiles.largestTable(cluster.data(VICTIM));
-        Files.delete(table);
+        StoreFiles.deleteManifest(cluster.data(VICTIM));
 
         cluster.start(VICTIM);
-        assertStopsWith(table.getFileName().toString(), "no other member could send a snapshot");
+        assertStopsWith("MANIFEST", "no other member could send a snapshot");
 
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             cluster.start(member);
@@ -144,11 +144,8 @@ final class CorruptStoreIT {
         }
     }
 
-    private void awaitRebuild(int count) {
-        Await.until(
-                "rebuild " + count,
-                () -> cluster.member(VICTIM).log().split("; moved it to ", -1).length > count);
-        cluster.awaitServing(VICTIM);
+    private void awaitLog(String text) {
+        Await.until(text, () -> cluster.member(VICTIM).log().contains(text));
     }
 
     private void assertStopsWith(String file, String reason) {

@@ -1,10 +1,6 @@
 package io.jangada.server.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.jangada.client.CallException;
-import io.jangada.client.Client;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,7 +100,7 @@ final class FailingDiskIT {
     /** Runs last, because its writes are not part of the clients' history. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void stopsWhenReadOfTheStoreFails() throws IOException {
+    void replacesAStoreThatCannotBeRead() throws IOException {
         int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
         RandomValues.write(CLUSTER.client(), VALUES);
         RandomValues.check(CLUSTER.client(victim), VALUES);
@@ -124,14 +120,13 @@ final class FailingDiskIT {
         Strace strace =
                 Strace.attach(
                         CLUSTER.directory().resolve("reads"), arguments.toArray(String[]::new));
-        Client client = CLUSTER.client(victim).withTimeout(Duration.ofSeconds(2));
-        assertThatThrownBy(() -> RandomValues.check(client, VALUES))
-                .isInstanceOf(CallException.class);
-        assertStopsWith(victim, strace, storeFailure(victim, "[0-9]+\\.sst"));
-
-        CLUSTER.start(victim);
-        CLUSTER.awaitServing(victim);
-        RandomValues.check(CLUSTER.client(victim), VALUES);
+        try {
+            RandomValues.check(CLUSTER.client(victim).withTimeout(Await.TIMEOUT), VALUES);
+        } finally {
+            assertThat(strace.detach()).contains(Strace.INJECTED);
+        }
+        assertThat(CLUSTER.member(victim).log())
+                .contains("the store is corrupt", ".sst: Input/output error");
     }
 
     private static String storeFailure(int member, String file) {

@@ -188,7 +188,7 @@ final class MemoryBudgetIT {
                 () -> MetricsScraper.read(endpoint(0), "jangada_store_durable_index") > 0);
         member.signal("TERM");
         assertThat(member.awaitExit()).isZero();
-        Files.delete(StoreFiles.largestTable(folder.resolve("m0")));
+        StoreFiles.deleteManifest(folder.resolve("m0"));
 
         member = ready(start(0, 2, SMALLEST));
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Flips bytes in the logs and stores of member processes, which repair them from their peers. */
@@ -26,7 +27,11 @@ final class SelfHealingIT {
     private static final int[] ALL = {0, 1, 2};
     private static final String REPAIRED = "jangada_log_repaired_entries_total";
     private static final String FREQUENT_CHECKPOINTS = "--snapshot-bytes=" + (4 << 20);
-    private static final String SET_ASIDE = "; moved it to ";
+
+    /** An engine that cannot be opened is set aside, and any other is replaced in place. */
+    private static final Pattern REBUILT =
+            Pattern.compile(
+                    "; moved it to |the damaged state was replaced|derived the store again");
 
     @RegisterExtension
     final EndToEndCluster cluster =
@@ -109,13 +114,13 @@ final class SelfHealingIT {
     /** The members elect a leader, which cannot help them either. */
     @Test
     @Tag("slow")
-    void membersStopIfEveryStoreIsCorrupt() throws IOException {
+    void membersStopIfNoStoreCanBeOpened() throws IOException {
         start(FREQUENT_CHECKPOINTS);
         deleteOldestSegments();
         fillUntilNoDownloadIsLeft();
         cluster.kill(ALL);
         for (int member : ALL) {
-            StoreFiles.corruptAllTables(cluster.data(member));
+            StoreFiles.deleteManifest(cluster.data(member));
         }
 
         IntStream.of(ALL).forEach(this::launch);
@@ -223,7 +228,7 @@ final class SelfHealingIT {
         }
         for (int member : victims) {
             cluster.awaitServing(member);
-            assertThat(metric(member, "jangada_snapshots_restored_total")).isPositive();
+
             assertThat(metric(member, "jangada_awaits_repair_snapshot")).isZero();
         }
     }
@@ -262,11 +267,7 @@ final class SelfHealingIT {
     }
 
     private long countRebuilds(int member) {
-        return cluster.member(member)
-                .log()
-                .lines()
-                .filter(line -> line.contains(SET_ASIDE))
-                .count();
+        return cluster.member(member).log().lines().filter(REBUILT.asPredicate()).count();
     }
 
     private void launch(int member) {

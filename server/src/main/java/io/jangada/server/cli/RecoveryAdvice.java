@@ -48,13 +48,13 @@ record RecoveryAdvice(String atNextStart, String action) {
     private static RecoveryAdvice ofCorruptStore(Finding finding, Path directory) {
         return finding.effect() == Finding.Effect.REFUSED
                 ? new RecoveryAdvice(
-                        "the server will stop as soon as it reads the corrupt data",
+                        "the server will fail the reads of the corrupt data, or refuse to start if"
+                                + " it needs that data to open the store",
                         "restore a backup, or run: jangada repair " + directory)
                 : new RecoveryAdvice(
-                        "the member will set the store aside as soon as it reads the corrupt data,"
-                                + " and rebuild it from its log or the other members",
-                        "run \"jangada repair --yes %s\" to set it aside now, then start the member while a majority of the other members is running"
-                                .formatted(directory));
+                        "the member will serve what is intact, and replace the store from another"
+                                + " member",
+                        "start the member while a majority of the other members is running");
     }
 
     /**

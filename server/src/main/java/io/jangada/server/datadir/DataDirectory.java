@@ -214,7 +214,8 @@ public record DataDirectory(
             StoreDirectory store, ClusterBootstrap bootstrap, Opening.Recovered storage)
             throws StartupException {
         try {
-            store.completeOpen(storage.identity(), hasOtherVoters(bootstrap, storage));
+            store.completeOpen(
+                    storage.identity(), hasOtherVoters(bootstrap, storage) || !storage.isLost());
         } catch (StartupException refused) {
             throw unlock(storage, refused);
         }

@@ -226,12 +226,13 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * Sets a corrupt engine aside if peers can replace it, and marks the store as this member's.
+     * Sets a corrupt engine aside if peers or the log can replace it, and marks the store as this
+     * member's.
      */
-    void completeOpen(Identity identity, boolean hasPeers) throws StartupException {
+    void completeOpen(Identity identity, boolean replaceable) throws StartupException {
         EngineException found = corruption;
         if (found != null) {
-            if (!hasPeers) {
+            if (!replaceable) {
                 throw new StartupException(describeIrreparable(found));
             }
             try {

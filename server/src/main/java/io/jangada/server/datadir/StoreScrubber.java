@@ -1,14 +1,14 @@
 package io.jangada.server.datadir;
 
 import io.jangada.kv.engine.EngineException;
-import io.jangada.node.Stop;
 
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Reads the store's table files back on a thread of its own, so that a corrupt block is found while
@@ -22,25 +22,20 @@ public final class StoreScrubber implements AutoCloseable {
 
     private final StoreDirectory store;
     private final Duration interval;
-    private final BooleanSupplier hasOtherVoters;
-    private final Stop stop;
+
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread =
             Thread.ofPlatform().daemon().name("jangada-store-scrub").unstarted(this::run);
 
     private volatile long passes;
-    private volatile int damagedFiles;
+    private volatile List<Path> damagedFiles = List.of();
 
     /**
      * @param interval the pause before each pass; zero turns scrubbing off
-     * @param stop receives a corruption that the other voters can repair
      */
-    public StoreScrubber(
-            StoreDirectory store, Duration interval, BooleanSupplier hasOtherVoters, Stop stop) {
+    public StoreScrubber(StoreDirectory store, Duration interval) {
         this.store = store;
         this.interval = interval;
-        this.hasOtherVoters = hasOtherVoters;
-        this.stop = stop;
     }
 
     /** Starts the thread, unless it was started before. */
@@ -54,9 +49,15 @@ public final class StoreScrubber implements AutoCloseable {
         return passes;
     }
 
-    /** The files that the latest complete pass found corrupt or could not read. */
+    /**
+     * The files that the latest complete pass found corrupt or could not read, and that are still
+     * in use.
+     */
     public int damagedFiles() {
-        return damagedFiles;
+        return (int)
+                damagedFiles.stream()
+                        .filter(file -> store.engines().tableFiles().contains(file))
+                        .count();
     }
 
     private void run() {
@@ -70,13 +71,13 @@ public final class StoreScrubber implements AutoCloseable {
     }
 
     private void scrub() throws InterruptedException {
-        int damaged = 0;
+        List<Path> damaged = new ArrayList<>();
         for (Path file : store.engines().tableFiles()) {
             long bytes = file.toFile().length();
             try {
                 store.engines().verifyTable(file);
             } catch (EngineException failure) {
-                damaged++;
+                damaged.add(file);
                 report(file, failure);
             }
             if (!pause(TimeUnit.SECONDS.toMicros(bytes) / BYTES_PER_SECOND * 1000)) {
@@ -87,21 +88,13 @@ public final class StoreScrubber implements AutoCloseable {
         passes = passes() + 1;
     }
 
-    /** A sole voter keeps serving what it can read, because stopping it would repair nothing. */
-    private void report(Path file, EngineException failure) {
-        if (!failure.isCorruption()) {
-            LOG.log(Level.WARNING, "scrubbing cannot read " + file + ": " + failure.getMessage());
-        } else if (hasOtherVoters.getAsBoolean()) {
-            LOG.log(Level.WARNING, "scrubbing found " + file + " corrupt");
-            close();
-            stop.fatal(store.describe(failure), failure);
-        } else {
-            LOG.log(
-                    Level.ERROR,
-                    store.describe(failure)
-                            + "; no other member can replace it, and this one will stop when a"
-                            + " request reads the corrupt data; restore a backup");
-        }
+    /** The engine has recorded a corruption, and the apply thread starts its repair. */
+    private static void report(Path file, EngineException failure) {
+        LOG.log(
+                Level.WARNING,
+                failure.isCorruption()
+                        ? "scrubbing found " + file + " corrupt"
+                        : "scrubbing cannot read " + file + ": " + failure.getMessage());
     }
 
     /** Returns false once the scrubber is closed. */

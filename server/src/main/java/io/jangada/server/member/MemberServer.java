@@ -263,8 +263,7 @@ public final class MemberServer implements AutoCloseable {
         PeerReports peerReports = new PeerReports(replica, transport::ask, System::nanoTime);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         DurationHistogram walWriteLatency = measureWalWrites(node);
-        StoreScrubber scrubber =
-                new StoreScrubber(store, config.scrubInterval(), () -> hasOtherVoters(node), stop);
+        StoreScrubber scrubber = new StoreScrubber(store, config.scrubInterval());
         try {
             ClientSide clients =
                     clientSide(
@@ -555,10 +554,7 @@ public final class MemberServer implements AutoCloseable {
 
     /** Whether the configuration has a voter besides this member. */
     boolean hasOtherVoters() {
-        return hasOtherVoters(node);
-    }
 
-    private static boolean hasOtherVoters(Node<?> node) {
         ServerId self = node.status().self();
         return node.members().voters().stream().anyMatch(voter -> !voter.equals(self));
     }

@@ -16,14 +16,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Runs a member, and restarts it in the same process when its store turns out to be corrupt, so
- * that its peers rebuild the store. Every other failure goes to the given {@link Stop}.
+ * Runs a member, and restarts it in the same process when its store must be opened again: after the
+ * engine has stopped at corrupt data, or to set aside a store that gives wrong answers. Every other
+ * failure goes to the given {@link Stop}.
  */
 public final class MemberSupervisor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberSupervisor.class.getName());
 
     /** A disk that keeps corrupting data needs an operator, not another copy from a peer. */
     static final int REBUILDS_PER_HOUR_MAX = 3;
+
+    /** An engine stops at most once for each of its four tables. */
+    private static final int REOPENS_PER_HOUR_MAX = 8;
 
     /** How long a member whose store was set aside waits without help, in election timeouts. */
     private static final int UNAIDED_TIMEOUTS_MAX = 60;
@@ -35,6 +39,7 @@ public final class MemberSupervisor implements AutoCloseable {
 
     // All guarded by this.
     private final ArrayDeque<Long> rebuildNanos = new ArrayDeque<>();
+    private final ArrayDeque<Long> reopenNanos = new ArrayDeque<>();
     private Run run;
 
     /** Read without the lock, which a restart holds while the apply thread may ask for this. */
@@ -45,11 +50,14 @@ public final class MemberSupervisor implements AutoCloseable {
         final StoreDirectory store;
         final CompletableFuture<MemberServer> member = new CompletableFuture<>();
 
-        /** Both the node and the scrubber may report one corruption. */
+        /** Both the node and the consistency check may report one corruption. */
         final AtomicBoolean reported = new AtomicBoolean();
 
         /** Set before the member is closed for a rebuild. */
         volatile @Nullable EngineException corruption;
+
+        /** Set before the member is closed to continue on the same store. */
+        volatile boolean reopens;
 
         Run(StoreDirectory store) {
             this.store = store;
@@ -68,14 +76,13 @@ public final class MemberSupervisor implements AutoCloseable {
                 Thread.ofPlatform()
                         .daemon()
                         .name("jangada-store-rebuild")
-                        .start(() -> onCorruption(this, found));
-            }
-        }
-
-        @Override
-        public void snapshotFailed(long index, Throwable cause) {
-            if (findCorruption(cause) != null) {
-                fatal("the snapshot at index " + index + " failed: " + cause, cause);
+                        .start(() -> {
+                            if (cause instanceof EngineException engine && !engine.isCorruption()) {
+                                reopen(this, found);
+                            } else {
+                                onCorruption(this, found);
+                            }
+                        });
             }
         }
 
@@ -114,11 +121,31 @@ public final class MemberSupervisor implements AutoCloseable {
         return null;
     }
 
+    /** The engine remembers the corrupt file, and compacts it no more. */
+    private void reopen(Run failed, EngineException corruption) {
+        MemberServer member = failed.member.join();
+        String found = failed.store.describe(corruption);
+        if (!tryCount(reopenNanos, REOPENS_PER_HOUR_MAX)) {
+            stop.fatal(
+                    "%s; the storage engine has stopped %d times within an hour; check the disk and the memory, and replace the member"
+                            .formatted(found, REOPENS_PER_HOUR_MAX + 1),
+                    null);
+            return;
+        }
+        LOG.log(
+                Level.ERROR,
+                found
+                        + "; the storage engine has stopped at it; restarting the member on the"
+                        + " same store");
+        failed.reopens = true;
+        member.close();
+    }
+
     private void onCorruption(Run failed, EngineException corruption) {
         MemberServer member = failed.member.join();
         if (!member.hasOtherVoters()) {
             stop.fatal(failed.store.describeIrreparable(corruption), null);
-        } else if (!tryCountRebuild()) {
+        } else if (!tryCount(rebuildNanos, REBUILDS_PER_HOUR_MAX)) {
             stop.fatal(
                     "%s; it is corrupt again after %d rebuilds within an hour, so it was left in place; check the disk and the memory, and replace the member"
                             .formatted(failed.store.describe(corruption), REBUILDS_PER_HOUR_MAX),
@@ -132,10 +159,10 @@ public final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private synchronized boolean tryCountRebuild() {
+    private synchronized boolean tryCount(ArrayDeque<Long> times, int perHourMax) {
         long now = System.nanoTime();
-        rebuildNanos.removeIf(then -> now - then > TimeUnit.HOURS.toNanos(1));
-        return rebuildNanos.size() < REBUILDS_PER_HOUR_MAX && rebuildNanos.add(now);
+        times.removeIf(then -> now - then > TimeUnit.HOURS.toNanos(1));
+        return times.size() < perHourMax && times.add(now);
     }
 
     /** The running member, which a rebuild replaces. */
@@ -163,7 +190,7 @@ public final class MemberSupervisor implements AutoCloseable {
 
     private synchronized boolean restartIfCorrupt() throws StartupException {
         EngineException corruption = run.corruption;
-        if (closed || corruption == null) {
+        if (closed || (corruption == null && !run.reopens)) {
             return false;
         }
         run = startRun(corruption);

@@ -49,6 +49,17 @@ public final class ReadinessRules {
                     "this member's data directory is refused as an older or a second copy; "
                             + RefusalAdvice.readmit(status.self().toString()));
         }
+        if (driver.repairs().isWaitingForRepair()) {
+            return Readiness.notReady(
+                    Cause.REPAIRING,
+                    "this member cannot apply the entries after index %d, because its store is damaged; it needs a snapshot from an intact member, or else a backup"
+                            .formatted(status.lastApplied()));
+        }
+        if (driver.repairs().isReplacingState()) {
+            return Readiness.notReady(
+                    Cause.REPAIRING,
+                    "this member is replacing its damaged store with another member's snapshot");
+        }
         if (driver.repairs().awaitsSnapshot()) {
             return Readiness.notReady(
                     Cause.REPAIRING,

@@ -7,6 +7,7 @@ import io.jangada.database.StoreImage;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
@@ -123,6 +124,16 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     @Override
+    public @Nullable String damage() {
+        return database.damage();
+    }
+
+    @Override
+    public boolean isCausedByDamage(Throwable thrown) {
+        return database.isCausedByDamage(thrown);
+    }
+
+    @Override
     public boolean isDurable() {
         return database.isDurable();
     }
@@ -231,11 +242,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public boolean maintain() {
-        boolean onDisk = database.store().isOnDisk();
+        Store before = database.store();
         // Read first: the collection below may stop at a pin that moves meanwhile.
         long pinned = revisionPinnedByWatches.getAsLong();
         boolean more = database.maintain();
-        if (database.store().isOnDisk() != onDisk) {
+        if (!database.store().equals(before)) {
             onBatchApplied.run(); // Watchers must let go of the old store without a further write.
         }
         if (!more) {

@@ -203,7 +203,7 @@ public final class WatchDispatcher implements AutoCloseable {
         for (int attempt = 0; attempt < ABORT_ATTEMPTS_MAX; attempt++) {
             try {
                 calls.forEach(WatchingCall::stop);
-                if (fault instanceof EngineException) { // The member is about to stop or restart.
+                if (fault instanceof EngineException) { // The member reports the cause itself.
                     LOG.log(System.Logger.Level.WARNING, ABORTED + ": " + fault.getMessage());
                 } else {
                     LOG.log(System.Logger.Level.ERROR, ABORTED, fault);

@@ -140,4 +140,11 @@ final class WatchSubscription implements Watcher.Listener {
     public void compacted(long compactRevision) {
         stream.cancelCompacted(this, compactRevision);
     }
+
+    /** Ends the stream as unavailable, so that its client watches at another member. */
+    @Override
+    public boolean unreadable() {
+        stream.stop();
+        return true;
+    }
 }
