@@ -8,9 +8,14 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
+import io.jangada.transport.Addresses;
 import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.IncarnationFile;
@@ -65,8 +70,9 @@ final class MemberStarter implements Closeable {
                     "member or join is required, because directory %s holds no member yet"
                             .formatted(settings.directory()));
         }
-        Address listen = listenAddress(stored);
-        checkCanListen(listen);
+        // Only the log knows whether a founder has moved.
+        boolean mayHaveMoved = settings.listenUrl() == null && stored != null && !stored.joined();
+        Address listen = mayHaveMoved ? null : listenAddress(settings.founders().urls().get(self));
         record = stored == null ? newRecord() : stored;
         if (stored == null) {
             checkCertificate(record);
@@ -78,6 +84,9 @@ final class MemberStarter implements Closeable {
         }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         checkSameBootstrap(record, storage);
+        if (listen == null) {
+            listen = listenAddress(currentUrls(record, storage));
+        }
         transport = newTransport(record, storage, listen, directory.openPeers());
     }
 
@@ -139,19 +148,55 @@ final class MemberStarter implements Closeable {
         return new IOException("directory " + settings.directory() + " " + why);
     }
 
-    private Address listenAddress(@Nullable ClusterRecord stored) {
+    /** A founder's own URLs. The builder or the log may know of a move that the other lacks. */
+    private @Nullable List<String> currentUrls(ClusterRecord stored, Opening.Recovered recovered)
+            throws IOException {
+        List<String> founded = stored.addresses().urls().get(self);
+        List<String> configured = settings.founders().urls().getOrDefault(self, founded);
+        List<String> logged = loggedUrls(recovered);
+        if (logged == null || logged.equals(founded)) {
+            return configured;
+        }
+        if (configured == null || configured.equals(founded) || configured.equals(logged)) {
+            return logged;
+        }
+        throw refusal(
+                "says that this member has moved to %s, but the setting member gives %s; set listen to its current address"
+                        .formatted(
+                                PeerUrls.toAddress(logged.getFirst()),
+                                PeerUrls.toAddress(configured.getFirst())));
+    }
+
+    private @Nullable List<String> loggedUrls(Opening.Recovered recovered) throws IOException {
+        SortedMap<Long, Members> configurations = recovered.log().configurations();
+        Manifest snapshot = recovered.snapshot();
+        Members latest;
+        if (!configurations.isEmpty()) {
+            latest = configurations.lastEntry().getValue();
+        } else if (snapshot != null) {
+            latest = Payload.members(snapshot.members());
+        } else {
+            return null;
+        }
+        try {
+            return Addresses.of(latest).urls().get(self);
+        } catch (Malformed malformed) {
+            throw refusal("has invalid addresses: " + malformed.what());
+        }
+    }
+
+    private Address listenAddress(@Nullable List<String> own) throws IOException {
         String url = settings.listenUrl();
         if (url == null) {
-            List<String> own = settings.founders().urls().get(self);
-            if (own == null && stored != null && !stored.joined()) {
-                own = stored.addresses().urls().get(self);
-            }
+
             if (own == null) {
                 throw new IllegalArgumentException("listen is required for a member that joined");
             }
             url = settings.urls().toUrl("the listen address", PeerUrls.toAddress(own.getFirst()));
         }
-        return PeerUrls.parse(url).resolved();
+        Address listen = PeerUrls.parse(url).resolved();
+        checkCanListen(listen);
+        return listen;
     }
 
     /** A port that is taken must fail the start before the directory records the address. */
