@@ -43,11 +43,12 @@ public final class BackupReport {
     }
 
     /** Loads a sound backup into {@code machine}, and returns the report that includes this. */
-    BackupReport loadInto(StateMachine<?> machine) throws IOException {
+    BackupReport loadInto(StateMachine<?> machine, BlockingCall call) throws IOException {
         if (info == null || !isSound()) {
             return this;
         }
-        if (machine instanceof DurableStateMachine<?> durable && durable.open().index() > 0) {
+        if (machine instanceof DurableStateMachine<?> durable
+                && call.callMachine("DurableStateMachine.open", durable::open).index() > 0) {
             throw new IllegalArgumentException(
                     "machine holds a member's data, which the backup would replace; pass one with"
                             + " empty storage");
@@ -55,15 +56,17 @@ public final class BackupReport {
         try (InputStream in = Files.newInputStream(file)) {
             BackupReader reader = new BackupReader(in);
             Loader loader =
-                    machine instanceof DurableStateMachine<?> durable
-                            ? durable.restorer(info.clusterVersion())
-                            : machine.restorer();
+                    call.restorer(() ->
+                            machine instanceof DurableStateMachine<?> durable
+                                    ? durable.restorer(info.clusterVersion())
+                                    : machine.restorer());
             for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
                 loader.take(piece);
             }
             loader.end();
             return this;
         } catch (RuntimeException thrown) {
+            call.throwIfAborted();
             return new BackupReport(
                     file,
                     info,

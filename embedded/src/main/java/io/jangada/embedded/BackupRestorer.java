@@ -47,7 +47,7 @@ final class BackupRestorer {
     }
 
     /** Writes nothing until the backup has proved intact and {@code machine} has loaded it. */
-    BackupInfo restore(StateMachine<?> machine) throws IOException {
+    BackupInfo restore(StateMachine<?> machine, BlockingCall call) throws IOException {
         requireEmpty();
         BackupReport report = BackupReport.of(file);
         BackupInfo backup = report.requireSound();
@@ -55,8 +55,9 @@ final class BackupRestorer {
         requireRoom(backup.stateBytes(), freeBytes());
         if (!(machine
                 instanceof DurableStateMachine)) { // A trial would fill the machine's own files.
-            report.loadInto(machine).requireSound();
+            report.loadInto(machine, call).requireSound();
         }
+        call.throwIfAborted();
         try (DataDirectory locked = DataDirectory.lock(directory)) {
             requireEmpty(); // A member may have run here since the first check.
             try {

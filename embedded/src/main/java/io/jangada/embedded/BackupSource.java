@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /** Takes backups of a running member, on the calling thread. */
 final class BackupSource {
@@ -31,6 +32,7 @@ final class BackupSource {
     private final Node<?> node;
     private final RequestGate gate;
     private final Duration requestTimeout;
+    private final Duration stateMachineTimeout;
     private final String clusterName;
     private final long clusterId;
 
@@ -42,10 +44,12 @@ final class BackupSource {
             Node<?> node,
             RequestGate gate,
             Duration requestTimeout,
+            Duration stateMachineTimeout,
             String clusterName,
             long clusterId) {
         this.node = node;
         this.gate = gate;
+        this.stateMachineTimeout = stateMachineTimeout;
         this.requestTimeout = requestTimeout;
         this.clusterName = clusterName;
         this.clusterId = clusterId;
@@ -62,6 +66,11 @@ final class BackupSource {
     }
 
     private BackupInfo take(boolean linearizable, Sink sink) throws IOException {
+        return BlockingCall.run(
+                "the backup", stateMachineTimeout, call -> take(linearizable, sink, call));
+    }
+
+    private BackupInfo take(boolean linearizable, Sink sink, BlockingCall call) throws IOException {
         if (linearizable) {
             // Not through the gate's executor, whose only thread may be the caller.
             await(
@@ -74,7 +83,11 @@ final class BackupSource {
         while (true) {
             int version = node.clusterVersion();
             ImageOutcome.Taken taken = captureState();
-            try (Image state = taken.image()) {
+            try (Image state =
+                    new BackupImage(
+                            taken.image(),
+                            call,
+                            cause -> node.reportSnapshotFailure(taken.index(), cause))) {
                 // If the version rose meanwhile, it is unknown which one the state belongs to.
                 if (version == node.clusterVersion()) {
                     return new BackupInfo(
@@ -131,13 +144,15 @@ final class BackupSource {
     }
 
     private ImageOutcome.Taken captureState() throws IOException {
-        CompletableFuture<ImageOutcome> request = node.snapshot();
+        Function<Reason, RaftException> refusal =
+                NodeOutcomes.snapshotRefusal(node.metrics(), RaftException::of);
+        CompletableFuture<ImageOutcome> request = node.snapshot(stateMachineTimeout);
         try {
             return switch (await(request, "")) {
                 case ImageOutcome.Taken taken -> taken;
                 case ImageOutcome.Refused(Reason why) ->
                         throw failure(
-                                RaftException.of(why), why == Reason.BEHIND ? NOT_CAUGHT_UP : "");
+                                refusal.apply(why), why == Reason.BEHIND ? NOT_CAUGHT_UP : "");
                 case ImageOutcome.None none ->
                         throw new IOException(
                                 "no backup was taken: the state machine does not support"

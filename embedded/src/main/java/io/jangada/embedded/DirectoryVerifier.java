@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.ClusterRecord;
 import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StorageReader;
 import io.jangada.node.storage.Disk;
@@ -15,20 +16,28 @@ import io.jangada.transport.IncarnationFile;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Reads a stopped member's directory as a start would, without changing it. */
 final class DirectoryVerifier {
     private DirectoryVerifier() {}
 
-    static DirectoryReport verify(Path directory, @Nullable StateMachine<?> machine)
+    static DirectoryReport verify(
+            Path directory, @Nullable StateMachine<?> machine, BlockingCall call)
             throws IOException {
-        try (Disk disk = openReadOnly(directory)) {
+        Disk disk = openReadOnly(directory, call);
+        Closeable lock =
+                machine instanceof DurableStateMachine
+                        ? () -> call.release(disk::close)
+                        : disk::close;
+        try (lock) {
             List<Finding> findings = new ArrayList<>();
             ClusterRecord record = null;
             try {
@@ -38,7 +47,15 @@ final class DirectoryVerifier {
             }
             DurableStateMachine<?> durable =
                     machine instanceof DurableStateMachine<?> own ? own : null;
-            Inspection storage = inspect(disk, record, durable);
+            Inspection storage =
+                    inspect(
+                            disk,
+                            record,
+                            durable == null
+                                    ? null
+                                    : () ->
+                                            call.callMachine(
+                                                    "DurableStateMachine.open", durable::open));
             storage.findings().forEach(finding -> findings.add(reword(finding)));
             try {
                 IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
@@ -51,20 +68,23 @@ final class DirectoryVerifier {
             boolean loaded =
                     machine != null
                             && durable == null
-                            && reader.loadNewestSnapshot(machine, findings::add);
+                            && reader.readNewestSnapshot(
+                                    call.restorer(machine::restorer), findings::add);
+            call.throwIfAborted(); // The reader turns any exception into a finding.
+
             return new DirectoryReport(directory, record, storage, loaded, findings);
         }
     }
 
-    static Bytes readCommand(Path directory, long index) throws IOException {
-        try (Disk disk = openReadOnly(directory)) {
+    static Bytes readCommand(Path directory, long index, BlockingCall call) throws IOException {
+        try (Disk disk = openReadOnly(directory, call)) {
             Inspection storage = inspect(disk, DataDirectory.readRecord(directory));
             return new StorageReader(disk, storage).readCommand(index);
         }
     }
 
     /** Refuses a path that is mistyped, so that no caller creates or reports an empty member. */
-    static Disk openReadOnly(Path directory) throws IOException {
+    static Disk openReadOnly(Path directory, BlockingCall call) throws IOException {
         if (Files.isRegularFile(Arguments.requireNonNull("directory", directory))) {
             throw new IOException(
                     directory + " is a file, not a data directory; verifyBackup checks a backup");
@@ -76,7 +96,7 @@ final class DirectoryVerifier {
                     "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
                             .formatted(directory, DataDirectory.MEMBER));
         }
-        return ReadOnlyDisk.open(member, (file, bytes) -> {});
+        return ReadOnlyDisk.open(member, (file, bytes) -> call.throwIfAborted());
     }
 
     static Inspection inspect(Disk disk, @Nullable ClusterRecord record) throws IOException {
@@ -84,14 +104,14 @@ final class DirectoryVerifier {
     }
 
     private static Inspection inspect(
-            Disk disk, @Nullable ClusterRecord record, @Nullable DurableStateMachine<?> machine)
+            Disk disk, @Nullable ClusterRecord record, @Nullable Supplier<Position> openMachine)
             throws IOException {
         Identity expected = record == null ? null : record.expectedIdentity();
         boolean alone = record != null && record.isOnlyMember();
         try {
-            return machine == null
+            return openMachine == null
                     ? Inspection.of(disk, expected, alone)
-                    : Inspection.of(disk, expected, alone, machine::open);
+                    : Inspection.of(disk, expected, alone, openMachine);
         } catch (Disk.InUse running) {
             throw new IOException(running.getMessage() + "; stop the member first", running);
         } catch (OverlappingFileLockException reading) {

@@ -5,7 +5,10 @@ package io.jangada.embedded;
  * RaftOutcome} does.
  */
 public enum FailureReason {
-    /** A limit on pending requests is reached. Retry after a pause. */
+    /**
+     * A limit on pending requests is reached, or the state machine threw in a snapshot. Retry after
+     * a pause.
+     */
     BUSY,
     /** No leader was known in time. Retry, and check that a majority is running and connected. */
     NO_LEADER,

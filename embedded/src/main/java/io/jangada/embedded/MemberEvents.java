@@ -10,6 +10,7 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -67,8 +68,13 @@ final class MemberEvents implements NodeListener, Stop {
         firstRole.complete(null);
     }
 
-    /** Waits for the node's first report: its membership and then its role, or its failure. */
-    void awaitInitialState() {
+    /**
+     * Waits for the node's first report: its membership and then its role, or its failure. The
+     * application's logger or state machine may hold that up.
+     */
+    void awaitInitialState(Duration timeout) {
+        RequestTimer.scheduleUnlessDone(
+                firstRole, timeout.toNanos(), () -> firstRole.complete(null));
         firstRole.join();
     }
 

@@ -25,6 +25,8 @@ record MemberSettings(
         Addresses founders,
         List<String> seeds,
         Duration joinTimeout,
+        Duration stateMachineTimeout,
+        Duration closeTimeout,
         @Nullable String listenUrl,
         PeerUrls urls,
         Config config,

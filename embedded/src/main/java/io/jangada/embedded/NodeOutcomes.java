@@ -1,10 +1,12 @@
 package io.jangada.embedded;
 
 import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.QueryOutcome;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.session.SessionError;
@@ -13,6 +15,7 @@ import io.jangada.node.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /** Translates the node's outcomes into values, {@link RaftOutcome}s and {@link RaftException}s. */
 final class NodeOutcomes {
@@ -98,7 +101,28 @@ final class NodeOutcomes {
         };
     }
 
-    static long snapshotIndexOf(SaveSnapshotOutcome outcome) {
+    /**
+     * Returns the translation for a snapshot that is requested next. It adds what the state machine
+     * threw, for which the node's outcomes have no field.
+     */
+    static Function<Reason, RaftException> snapshotRefusal(
+            NodeMetrics metrics, Function<Reason, RaftException> otherwise) {
+        long failuresBefore = metrics.snapshotFailures();
+        return why -> {
+            if (why != Reason.BUSY || metrics.snapshotFailures() == failuresBefore) {
+                return otherwise.apply(why);
+            }
+            Throwable cause = metrics.lastSnapshotFailure().orElseThrow();
+            return new RaftException(
+                    FailureReason.BUSY,
+                    "the state machine's snapshot failed: " + cause,
+                    false,
+                    cause);
+        };
+    }
+
+    static long snapshotIndexOf(
+            SaveSnapshotOutcome outcome, Function<Reason, RaftException> refusal) {
         return switch (outcome) {
             case SaveSnapshotOutcome.Saved(long index) -> index;
             case SaveSnapshotOutcome.UpToDate(long index) -> index;
@@ -106,7 +130,7 @@ final class NodeOutcomes {
                     throw new RaftException(
                             FailureReason.UNSUPPORTED,
                             "the state machine has no snapshots; implement StreamingStateMachine");
-            case SaveSnapshotOutcome.Refused(var why) -> throw RaftException.ofWrite(why);
+            case SaveSnapshotOutcome.Refused(var why) -> throw refusal.apply(why);
         };
     }
 }

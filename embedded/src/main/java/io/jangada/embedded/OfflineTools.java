@@ -6,11 +6,16 @@ import io.jangada.raft.Bytes;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * Operations on backup files and on the data directory of a stopped member. All methods block, and
  * only {@link #forceNewCluster} changes anything. For backups and restores, see {@link
  * RaftNode#backup(Path)} and {@link RaftNodeBuilder#restore(Path)}.
+ *
+ * <p>An interrupt lets a method finish, or ends it with an {@link java.io.InterruptedIOException}.
+ * A state machine is called on another thread, and a call that takes over ten minutes ends the
+ * method with an {@link IOException}. Neither causes a finding.
  */
 public final class OfflineTools {
     private OfflineTools() {}
@@ -21,7 +26,10 @@ public final class OfflineTools {
      * @throws IOException if this is not a data directory, or a member is running on it
      */
     public static DirectoryReport verify(Path directory) throws IOException {
-        return DirectoryVerifier.verify(directory, null);
+        return BlockingCall.run(
+                "the verification",
+                BlockingCall.DEFAULT_TIMEOUT,
+                call -> DirectoryVerifier.verify(directory, null, call));
     }
 
     /**
@@ -35,7 +43,18 @@ public final class OfflineTools {
      */
     public static DirectoryReport verify(Path directory, StateMachine<?> machine)
             throws IOException {
-        return DirectoryVerifier.verify(directory, Arguments.requireNonNull("machine", machine));
+        return verify(directory, machine, BlockingCall.DEFAULT_TIMEOUT);
+    }
+
+    /** Like {@link #verify(Path, StateMachine)}, with a limit for each call of the machine. */
+    public static DirectoryReport verify(Path directory, StateMachine<?> machine, Duration timeout)
+            throws IOException {
+        Arguments.requireNonNull("machine", machine);
+        Arguments.requireDuration("timeout", timeout);
+        return BlockingCall.run(
+                "the verification",
+                timeout,
+                call -> DirectoryVerifier.verify(directory, machine, call));
     }
 
     /**
@@ -55,8 +74,18 @@ public final class OfflineTools {
      * @throws IllegalArgumentException if a durable machine holds data
      */
     public static BackupReport verifyBackup(Path file, StateMachine<?> machine) throws IOException {
+        return verifyBackup(file, machine, BlockingCall.DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Like {@link #verifyBackup(Path, StateMachine)}, with a limit for each call of the machine.
+     */
+    public static BackupReport verifyBackup(Path file, StateMachine<?> machine, Duration timeout)
+            throws IOException {
         Arguments.requireNonNull("machine", machine);
-        return verifyBackup(file).loadInto(machine);
+        Arguments.requireDuration("timeout", timeout);
+        return BlockingCall.run(
+                "the verification", timeout, call -> verifyBackup(file).loadInto(machine, call));
     }
 
     /**
@@ -66,7 +95,10 @@ public final class OfflineTools {
      * @throws IOException if a member is running on the directory, or its log has no command there
      */
     public static Bytes readCommand(Path directory, long index) throws IOException {
-        return DirectoryVerifier.readCommand(directory, index);
+        return BlockingCall.run(
+                "reading the command",
+                BlockingCall.DEFAULT_TIMEOUT,
+                call -> DirectoryVerifier.readCommand(directory, index, call));
     }
 
     /**
@@ -89,6 +121,9 @@ public final class OfflineTools {
     public static String forceNewCluster(Path directory, String clusterId, long memberId)
             throws IOException {
         return Long.toHexString(
-                new QuorumRecovery(directory, clusterId, memberId).forceNewCluster());
+                BlockingCall.run(
+                        "forcing a new cluster",
+                        BlockingCall.DEFAULT_TIMEOUT,
+                        new QuorumRecovery(directory, clusterId, memberId)::forceNewCluster));
     }
 }

@@ -43,8 +43,8 @@ final class QuorumRecovery {
     }
 
     /** Returns the new cluster's id. */
-    long forceNewCluster() throws IOException {
-        try (Disk readOnly = DirectoryVerifier.openReadOnly(path);
+    long forceNewCluster(BlockingCall call) throws IOException {
+        try (Disk readOnly = DirectoryVerifier.openReadOnly(path, call);
                 DataDirectory directory = DataDirectory.lock(path)) {
             ClusterRecord record = DataDirectory.readRecord(path);
             if (record == null) {

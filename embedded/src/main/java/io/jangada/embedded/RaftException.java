@@ -2,6 +2,8 @@ package io.jangada.embedded;
 
 import io.jangada.node.Reason;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The failure of a read or an administrative request. As with every {@code CompletableFuture}, it
  * arrives as the cause of a {@code CompletionException} or an {@code ExecutionException}.
@@ -17,8 +19,16 @@ public final class RaftException extends RuntimeException {
     }
 
     RaftException(FailureReason reason, String message, boolean mayHaveTakenEffect) {
+        this(reason, message, mayHaveTakenEffect, null);
+    }
+
+    RaftException(
+            FailureReason reason,
+            String message,
+            boolean mayHaveTakenEffect,
+            @Nullable Throwable cause) {
         // The stack trace would show one of the member's threads, not the caller.
-        super(message, null, /* enableSuppression= */ true, /* writableStackTrace= */ false);
+        super(message, cause, /* enableSuppression= */ true, /* writableStackTrace= */ false);
         this.reason = reason;
         this.mayHaveTakenEffect = mayHaveTakenEffect;
     }

@@ -75,6 +75,8 @@ public final class RaftNode<R> implements AutoCloseable {
     private final Node<R> node;
     private final PeerUrls urls;
     private final Duration requestTimeout;
+    private final Duration stateMachineTimeout;
+    private final Duration closeTimeout;
     private final long electionTimeoutNanos;
     private final MembershipChanger changer;
     private final TransferForwarder transfers;
@@ -106,6 +108,8 @@ public final class RaftNode<R> implements AutoCloseable {
                         events,
                         member -> "",
                         settings.versions());
+        this.stateMachineTimeout = settings.stateMachineTimeout();
+        this.closeTimeout = settings.closeTimeout();
         this.urls = settings.urls();
         this.requestTimeout = Duration.ofNanos(config.requestTimeout());
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
@@ -114,10 +118,15 @@ public final class RaftNode<R> implements AutoCloseable {
         transport.setRequestHandler(transfers::answer);
         this.backups =
                 new BackupSource(
-                        node, gate, requestTimeout, cluster, storage.identity().clusterId());
+                        node,
+                        gate,
+                        requestTimeout,
+                        stateMachineTimeout,
+                        cluster,
+                        storage.identity().clusterId());
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
-        events.awaitInitialState();
+        events.awaitInitialState(requestTimeout);
     }
 
     /**
@@ -383,11 +392,16 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Writes a snapshot to this member's directory now and compacts its log, within ten minutes. It
-     * completes with the last index that the snapshot covers.
+     * Writes a snapshot to this member's directory now and compacts its log, within the {@linkplain
+     * RaftNodeBuilder#stateMachineTimeout state machine timeout}. It completes with the last index
+     * that the snapshot covers. If the state machine throws, it fails with {@link
+     * FailureReason#BUSY} and that cause, and the member tries again by itself.
      */
     public CompletableFuture<Long> snapshot() {
-        return gate.submit(() -> node.saveSnapshot().thenApply(NodeOutcomes::snapshotIndexOf));
+        var refusal = NodeOutcomes.snapshotRefusal(node.metrics(), RaftException::ofWrite);
+        return gate.submit(() ->
+                node.saveSnapshot(stateMachineTimeout)
+                        .thenApply(outcome -> NodeOutcomes.snapshotIndexOf(outcome, refusal)));
     }
 
     /** Returns the lag of every other member by its id, or an empty map unless this one leads. */
@@ -416,7 +430,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * This call blocks, so the state machine and a read's function must not make it.
      *
      * @throws IOException if the file cannot be written or the state machine has no snapshots; or,
-     *     with a {@link RaftException} as its cause, if this member cannot serve a read
+     *     with a {@link RaftException} as its cause, if this member cannot serve a read or the
+     *     state machine {@linkplain RaftNodeBuilder#stateMachineTimeout takes too long}
      */
     public BackupInfo backup(Path file) throws IOException {
         return backups.writeTo(file, /* linearizable= */ true);
@@ -477,28 +492,59 @@ public final class RaftNode<R> implements AutoCloseable {
      * <p>A callback or a listener may call this, but the state machine and a read's function must
      * not. It does not wait for callbacks.
      *
-     * @throws UncheckedIOException if a file cannot be closed
+     * @throws UncheckedIOException if a file cannot be closed, or the state machine has not
+     *     returned within the {@linkplain RaftNodeBuilder#closeTimeout close timeout}. The port is
+     *     free then, but the directory stays locked until the state machine returns. Call this
+     *     again to wait for that, and close a {@link DurableStateMachine} only afterwards
      */
     @Override
     public void close() {
         if (closing.getAndSet(true)) {
-            closed.join();
+            awaitClosed();
             return;
         }
         boolean running = events.stopReason() == null;
         events.markStopped("member " + self.value() + " was closed");
-        try (directory) {
-            if (running) {
-                awaitPendingProposals();
-                node.stop();
-            } else {
-                node.close();
-            }
+        CompletableFuture<Void> released =
+                node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
+        var unused = released.whenComplete((none, failure) -> closed.complete(null));
+        if (running) {
+            awaitPendingProposals();
+            node.stop(closeTimeout);
+        } else {
+            node.close(closeTimeout);
+        }
+        awaitClosed();
+        if (released.isCompletedExceptionally()
+                && released.exceptionNow() instanceof UncheckedIOException unclosed) {
+            throw unclosed;
+        }
+    }
+
+    private void releaseDirectory() {
+        try {
+            directory.close();
         } catch (IOException unclosed) {
             throw new UncheckedIOException(unclosed);
         } finally {
             callbacks.shutdown();
-            closed.complete(null);
+        }
+    }
+
+    /** Allows for the three election timeouts that another caller may spend before it closes. */
+    private void awaitClosed() {
+        if (closed.isDone()) {
+            return;
+        }
+        CompletableFuture<Void> wait = closed.copy();
+        RequestTimer.scheduleUnlessDone(
+                wait, closeTimeout.toNanos() + 3 * electionTimeoutNanos, () -> wait.complete(null));
+        wait.join();
+        if (!closed.isDone()) {
+            throw new UncheckedIOException(
+                    new IOException(
+                            "member %d is still closing; its directory stays locked until its threads return"
+                                    .formatted(self.value())));
         }
     }
 

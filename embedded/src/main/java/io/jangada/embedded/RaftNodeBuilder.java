@@ -19,6 +19,7 @@ import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -67,6 +68,8 @@ public final class RaftNodeBuilder<R> {
     private @Nullable Duration heartbeatInterval;
     private @Nullable Duration requestTimeout;
     private Duration joinTimeout = Duration.ofSeconds(30);
+    private @Nullable Duration stateMachineTimeout;
+    private Duration closeTimeout = Duration.ofSeconds(20);
     private int maxClusterVersion = DEFAULT_CLUSTER_VERSION;
     private int commandBytesMax = 4 << 20;
     private long snapshotAfterEntries = SnapshotPolicy.DEFAULT.entries();
@@ -160,8 +163,35 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
+     * Sets how long a snapshot, a backup or a restore waits for a call of the state machine that
+     * captures, writes or loads its state. The default is ten minutes. The timeout ends only the
+     * wait, and the call keeps running.
+     *
+     * <p>Once this is set, it also limits {@link DurableStateMachine#open}, which then runs on
+     * another thread instead of the caller of {@link #start}.
+     */
+    public RaftNodeBuilder<R> stateMachineTimeout(Duration timeout) {
+        this.stateMachineTimeout = Arguments.requireDuration("stateMachineTimeout", timeout);
+        return this;
+    }
+
+    private Duration machineTimeout() {
+        return stateMachineTimeout == null ? BlockingCall.DEFAULT_TIMEOUT : stateMachineTimeout;
+    }
+
+    /**
+     * Sets how long {@link RaftNode#close} waits for the member's threads and the state machine's
+     * flush. The default is 20 s.
+     */
+    public RaftNodeBuilder<R> closeTimeout(Duration timeout) {
+        this.closeTimeout = Arguments.requireDuration("closeTimeout", timeout);
+        return this;
+    }
+
+    /**
      * Sets the {@code host:port} on which this member listens for its peers, such as {@code
-     * 0.0.0.0:7000}. The default is its own address among the founding members.
+     * 0.0.0.0:7000}. The default is its own address among the founding members, or the one to which
+     * its directory says that it has moved.
      */
     public RaftNodeBuilder<R> listen(String address) {
         this.listen = PeerUrls.requireAddress("listen", address);
@@ -331,26 +361,46 @@ public final class RaftNodeBuilder<R> {
      * {@link RaftNode#awaitReady}. If it throws, it has left no thread, port or lock behind.
      *
      * <p>It opens a {@link DurableStateMachine}, and passes on what that throws. Close such a
-     * machine after the member, and also if this method throws.
+     * machine after the member, and also if this method throws. If this method stops waiting for
+     * {@code open} (see {@link #stateMachineTimeout}), the directory stays locked until that
+     * returns.
      *
      * @throws IllegalArgumentException if a setting is missing or contradicts another
      * @throws IllegalStateException if this builder has already started a member
      * @throws IOException if the directory, a TLS file or the port cannot be used, or if no seed
-     *     responds; the message says why
+     *     responds; the message says why. After an interrupt it is an {@link
+     *     java.io.InterruptedIOException}
      */
     public RaftNode<R> start() throws IOException {
         requireUnused();
-        try (MemberStarter starter = new MemberStarter(settings())) {
+        return BlockingCall.run("the start", machineTimeout(), this::start);
+    }
+
+    private RaftNode<R> start(BlockingCall call) throws IOException {
+        MemberStarter starter = new MemberStarter(settings());
+        Closeable acquired = () -> call.release(starter);
+        try (acquired) {
             starter.open(
-                    machine instanceof DurableStateMachine<R> durable ? () -> open(durable) : null);
+                    machine instanceof DurableStateMachine<R> durable
+                            ? () -> open(durable, call)
+                            : null);
+            call.throwIfAborted();
             started = true; // From here on the state machine may have applied commands.
             return starter.start(machine);
         }
     }
 
-    private DurableStateMachine.Position open(DurableStateMachine<R> durable) {
+    private DurableStateMachine.Position open(DurableStateMachine<R> durable, BlockingCall call) {
         started = true; // A machine is opened only once.
-        return durable.open();
+        if (stateMachineTimeout != null) {
+            return call.callMachine("DurableStateMachine.open", durable::open);
+        }
+        try {
+            return durable.open();
+        } catch (RuntimeException thrown) {
+            call.throwIfAborted(); // An interrupt fails the machine's own I/O.
+            throw thrown;
+        }
     }
 
     /**
@@ -377,7 +427,8 @@ public final class RaftNodeBuilder<R> {
         requireUnused();
         BackupRestorer restorer = new BackupRestorer(settings(), backup, options);
         started = true; // From here on the state machine may hold the backup's state.
-        return restorer.restore(machine);
+        return BlockingCall.run(
+                "the restore", machineTimeout(), call -> restorer.restore(machine, call));
     }
 
     private void requireUnused() {
@@ -414,6 +465,8 @@ public final class RaftNodeBuilder<R> {
                 founders,
                 seeds.stream().map(seed -> urls.toUrl("the join address", seed)).toList(),
                 joinTimeout,
+                machineTimeout(),
+                closeTimeout,
                 listen == null ? null : urls.toUrl("the listen address", listen),
                 urls,
                 config(id),

@@ -175,6 +175,11 @@ final class MemberMeters {
                 "Snapshots that the member has written",
                 node -> node.metrics().snapshotsWritten());
         counter(
+                "jangada.snapshots.failed",
+                null,
+                "Snapshots in which the state machine threw",
+                node -> node.metrics().snapshotFailures());
+        counter(
                 "jangada.snapshots.restored",
                 null,
                 "Snapshots from peers that the member has restored",
