@@ -46,13 +46,23 @@ enum ConnectionType {
         return this != SNAPSHOT;
     }
 
+    /**
+     * Index 0 with a term stands for an exchange about the applied index. Leadership transfers wait
+     * for it, so it must not wait for chunks or for their connection.
+     */
+    private static ConnectionType ofChunk(long index, long term) {
+        return index == 0 && term > 0 ? CONTROL : SNAPSHOT;
+    }
+
     /** Returns the connection that carries {@code message}. */
     static ConnectionType of(Message message) {
         return switch (message) {
             case Message.AppendEntries ignored -> APPEND;
             case Message.Forward ignored -> APPEND;
-            case Message.FetchSnapshot ignored -> SNAPSHOT;
-            case Message.SnapshotChunk ignored -> SNAPSHOT;
+            case Message.FetchSnapshot fetch ->
+                    ofChunk(fetch.lastIncludedIndex(), fetch.lastIncludedTerm());
+            case Message.SnapshotChunk chunk ->
+                    ofChunk(chunk.lastIncludedIndex(), chunk.lastIncludedTerm());
             case Message.PreVote ignored -> CONTROL;
             case Message.PreVoteReply ignored -> CONTROL;
             case Message.RequestVote ignored -> CONTROL;

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.raft.Message;
+import io.jangada.raft.Sizes;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,17 @@ class SnapshotConnectionTest {
 
     private static Frame chunkRequest(long offset) {
         return new Frame(1, new Message.FetchSnapshot(3, 7, 2, offset), List.of());
+    }
+
+    @Test
+    void progressMessagesUseControlConnection() {
+        assertThat(ConnectionType.of(new Message.FetchSnapshot(3, 0, 3, 1)))
+                .isEqualTo(ConnectionType.CONTROL);
+        assertThat(ConnectionType.of(new Message.SnapshotChunk(3, 0, 3, 1, Sizes.NONE)))
+                .isEqualTo(ConnectionType.CONTROL);
+        assertThat(ConnectionType.of(new Message.SnapshotChunk(3, 0, 0, 0, Sizes.of(9))))
+                .as("a repair message")
+                .isEqualTo(ConnectionType.SNAPSHOT);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.jangada.sim.world;
 import io.jangada.node.Frame;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.check.RepairFrames;
 
 /**
  * The simulated network between members, with latency, partitions, loss and duplication. Each
@@ -99,8 +100,8 @@ final class SimNetwork {
         return switch (frame.message()) {
             case Message.AppendEntries ignored -> 0;
             case Message.Forward ignored -> 0;
-            case Message.FetchSnapshot ignored -> 2;
-            case Message.SnapshotChunk ignored -> 2;
+            case Message.FetchSnapshot fetch -> fetch.lastIncludedIndex() == 0 ? 1 : 2;
+            case Message.SnapshotChunk ignored -> RepairFrames.isProgress(frame) ? 1 : 2;
             default -> 1;
         };
     }
