@@ -96,6 +96,9 @@ public final class Features<R> {
         if (isShipped() || mixedShortcuts) {
             world.add(new ShortcutEnvironment(world, mixedShortcuts));
         }
+        if (isShipped()) {
+            world.add(new ProgressCheck(world));
+        }
         for (Variant variant : variants) {
             world.coverage().count(variant.label());
             world.add(variant.extension(world));

@@ -78,6 +78,7 @@ final class SimHost<R> {
     private int generation;
 
     private long pausedUntil;
+    private long applyStalledUntil;
     private @Nullable String fatalReason;
 
     /** The release of the next process. */
@@ -381,6 +382,10 @@ final class SimHost<R> {
             world.eventQueue().at(pausedUntil, () -> runAgent(agent, scheduledGeneration));
             return;
         }
+        if (agent == APPLIER && isApplyStalled()) {
+            world.eventQueue().at(applyStalledUntil, () -> runAgent(agent, scheduledGeneration));
+            return;
+        }
         woken[agent] = false;
         boolean worked;
         checkQueueLimits(agent);
@@ -511,6 +516,15 @@ final class SimHost<R> {
     /** Returns the end of the latest pause. */
     long pausedUntil() {
         return pausedUntil;
+    }
+
+    /** Stalls the apply thread until at least this time, also that of a later process. */
+    void stallApplyUntil(long until) {
+        applyStalledUntil = Math.max(applyStalledUntil, until);
+    }
+
+    boolean isApplyStalled() {
+        return applyStalledUntil > world.eventQueue().now();
     }
 
     boolean isPaused() {

@@ -25,6 +25,9 @@ public enum Variant {
     /** See {@link DiskRollbacks}. */
     DISK_ROLLBACK,
 
+    /** See {@link ApplyStalls}. */
+    APPLY_STALL,
+
     /** See {@link LogDamageInjector}. */
     LOG_DAMAGE,
 
@@ -38,6 +41,7 @@ public enum Variant {
             case OLD_RELEASE -> RollingUpgrade.stalled(world);
             case ROLLING_UPGRADE -> RollingUpgrade.complete(world);
             case DISK_ROLLBACK -> new DiskRollbacks(world);
+            case APPLY_STALL -> new ApplyStalls<>(world);
             case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
             case LOST_STORE -> new StoreOperator<>(world);
         };
@@ -45,7 +49,7 @@ public enum Variant {
 
     /** Whether some seeds keep the store on the heap, as an application's state machine may. */
     boolean alsoRunsOnHeap() {
-        return this == NONE || this == DISK_ROLLBACK || this == LOG_DAMAGE;
+        return this == NONE || this == APPLY_STALL || this == DISK_ROLLBACK || this == LOG_DAMAGE;
     }
 
     /** Draws by rendezvous hashing, so that a new variant changes only the seeds that it takes. */

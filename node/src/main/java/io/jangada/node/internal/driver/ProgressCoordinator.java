@@ -91,6 +91,9 @@ final class ProgressCoordinator {
             return List.of();
         }
         Status status = raft.status();
+        if (status.leader() != null) {
+            campaigns.onLeaderKnown(); // A pre-vote that waited for the disk may have left since.
+        }
         long applied = appliedIndex.getAsLong();
         monitor.update(now, readyIndex(status), applied, status.role() == Standing.LEADER);
         reports.poll(now, status.commitIndex(), raft.peers());
