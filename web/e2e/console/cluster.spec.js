@@ -21,6 +21,7 @@ test('a follower shows every member, with the match indexes of the leader', asyn
   await expect(memberRow(page, leader.name)).toContainText(/Leader.*Healthy\s*\d+\.\d+\.\d+/s);
   await expect(memberRow(page, other.name)).toContainText('Healthy');
   await expect(memberRow(page, other.name).locator('[data-label=Match]')).toHaveText(/^[1-9]\d*$/);
+  await expect(memberRow(page, other.name).locator('[data-label="Apply lag"]')).toHaveText(/^\d+$/);
   await expect(memberRow(page, other.name).locator('[data-label=Lag]')).toHaveText('0');
   await expect(region(page, 'Timeline')).toContainText('a snapshot');
   await expect(memberRow(page, SCRIPT_TAG)).toBeVisible();

@@ -186,7 +186,8 @@ final class MembershipChanger {
                                 .formatted(
                                         id.value(),
                                         isConnected(id)
-                                                ? "it is connected"
+                                                ? "it is connected, and counts as caught up when it"
+                                                        + " has applied the log"
                                                 : "it is not connected, so check that it was"
                                                         + " started with join and listens at "
                                                         + new Membership(committed)

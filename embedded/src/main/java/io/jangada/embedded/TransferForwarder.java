@@ -5,6 +5,7 @@ import io.jangada.node.Node;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
+import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.transport.GrpcTransport;
@@ -25,6 +26,7 @@ final class TransferForwarder {
     private static final Bytes FAILED = Bytes.owned(new byte[] {1});
 
     private static final Bytes ENDED = Bytes.owned(new byte[] {0});
+    private static final Bytes BEHIND = Bytes.owned(new byte[] {2});
 
     private final Node<?> node;
     private final GrpcTransport transport;
@@ -64,24 +66,28 @@ final class TransferForwarder {
         }
         checkTarget(node.members(), leader, to);
         loop.beginWrite();
-        CompletableFuture<Boolean> failed = new CompletableFuture<>();
-        Consumer<@Nullable Bytes> onResponse = response -> failed.complete(FAILED.equals(response));
+        CompletableFuture<Bytes> answered = new CompletableFuture<>();
+        Consumer<@Nullable Bytes> onResponse =
+                response -> answered.complete(response == null ? ENDED : response);
         Bytes request = new TransferRequest(status.currentTerm(), to).encode();
         if (leader.equals(status.self())) {
             answer(node, request, onResponse);
         } else {
             transport.ask(leader, request, timeout, onResponse);
         }
-        return failed.thenApply(forGood -> {
+        return answered.thenApply(response -> {
             RaftException failure =
                     new RaftException(
                             FailureReason.TIMED_OUT,
-                            "member %d has not handed its leadership over to %s"
+                            "member %d has not handed its leadership over to %s%s"
                                     .formatted(
                                             leader.value(),
-                                            to == null ? "another voter" : "member " + to.value()),
+                                            to == null ? "another voter" : "member " + to.value(),
+                                            response.equals(BEHIND)
+                                                    ? ", which is behind in applying"
+                                                    : ""),
                             true);
-            if (forGood) {
+            if (response.equals(FAILED)) {
                 loop.fail(failure); // Every further attempt would hold up writes again.
             }
             throw failure;
@@ -110,8 +116,16 @@ final class TransferForwarder {
         }
         var unused =
                 node.transferLeadership(transfer.to())
-                        .thenApply(outcome ->
-                                outcome instanceof TransferOutcome.Failed ? FAILED : ENDED)
+                        .thenApply(TransferForwarder::response)
                         .thenAccept(callback);
+    }
+
+    private static Bytes response(TransferOutcome outcome) {
+        return switch (outcome) {
+            case TransferOutcome.Transferred ignored -> ENDED;
+            case TransferOutcome.Refused(Refusal why) ->
+                    why == Refusal.NOT_CAUGHT_UP ? BEHIND : ENDED;
+            case TransferOutcome.Failed ignored -> FAILED;
+        };
     }
 }

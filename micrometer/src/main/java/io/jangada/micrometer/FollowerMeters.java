@@ -32,6 +32,16 @@ final class FollowerMeters {
                             "Entries of the leader's log that the follower has not acknowledged",
                             follower -> (double) follower.lag()),
                     new Definition(
+                            "jangada.follower.apply.lag",
+                            "entries",
+                            "Committed entries that the follower has not applied; NaN if it has not"
+                                    + " reported",
+                            follower ->
+                                    follower.appliedLag().stream()
+                                            .asDoubleStream()
+                                            .findAny()
+                                            .orElse(Double.NaN)),
+                    new Definition(
                             "jangada.follower.responsive",
                             null,
                             "1 if the follower has responded within an election timeout",

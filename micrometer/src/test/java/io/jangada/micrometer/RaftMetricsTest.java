@@ -166,11 +166,13 @@ class RaftMetricsTest {
                                         == (double) leader.status().lastLogIndex()
                                 && value("follower.responsive", "follower", "2") == 0
                                 && value("follower.voter", "follower", "2") == 0);
+        assertThat(value("follower.apply.lag")).isNaN();
 
         members.start(2, Members.NONE);
         await(
                 "it catches up",
                 () -> value("follower.lag") == 0 && value("follower.responsive") == 1);
+        await("it applies", () -> value("follower.apply.lag") == 0);
         change(alone);
         await("its meters go", () -> registry.find("jangada.follower.lag").meter() == null);
     }

@@ -50,7 +50,8 @@ public record MemberReport(
     public record NotReady(String cause, String reason) {}
 
     /** The leader's view of another member; see {@link FollowerStatus}. */
-    public record Follower(String id, long matchIndex, long lag, boolean responsive) {}
+    public record Follower(
+            String id, long matchIndex, long lag, boolean responsive, @Nullable Long appliedLag) {}
 
     static MemberReport of(Replica replica) {
         Status status = replica.status();
@@ -93,6 +94,10 @@ public record MemberReport(
 
     private static Follower follower(FollowerStatus status) {
         return new Follower(
-                status.id().toString(), status.matchIndex(), status.lag(), status.isResponsive());
+                status.id().toString(),
+                status.matchIndex(),
+                status.lag(),
+                status.isResponsive(),
+                status.appliedLag().stream().boxed().findAny().orElse(null));
     }
 }

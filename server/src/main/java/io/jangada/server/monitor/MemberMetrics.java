@@ -49,6 +49,7 @@ public final class MemberMetrics {
         writeProposals(out);
         writeStore(out);
         writeJangada(out);
+        FollowerMetrics.write(replica.followers(), out);
         RepairMetrics.write(replica.nodeMetrics(), out);
         out.gauge(
                 "jangada_corrupt_alarm",

@@ -173,6 +173,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     switch (reason) {
                         case NOT_LEADER -> EtcdError.NOT_LEADER;
                         case BAD_TRANSFEREE -> EtcdError.BAD_TRANSFEREE;
+                        // As etcd answers if the target does not catch up.
+                        case NOT_CAUGHT_UP -> EtcdError.TRANSFER_TIMED_OUT;
                         default -> EtcdError.TOO_MANY_REQUESTS; // another transfer is in progress
                     };
             case TransferOutcome.Failed(Reason reason) ->

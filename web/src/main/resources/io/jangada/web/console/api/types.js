@@ -20,7 +20,7 @@
 /** @typedef {{id: string, name: string, peerUrls: string[], clientUrls: string[], voter: boolean, learner: boolean, release: string, report?: Report}} Member */
 /** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth}} Report */
 /** @typedef {{damagedEntries: number, repairedEntries: string, scrubPasses: string, awaitsSnapshot: boolean}} StorageHealth */
-/** @typedef {{id: string, matchIndex: string, lag: string, responsive: boolean}} Follower */
+/** @typedef {{id: string, matchIndex: string, lag: string, responsive: boolean, appliedLag?: string}} Follower */
 /** @typedef {{clockMillis: string, reads: string, writes: string, requestLatency: Histogram, fsyncLatency: Histogram}} Counters */
 /** @typedef {{boundsSeconds: number[], counts: string[], sumNanos: string}} Histogram */
 /** @typedef {{sequence: string, timeMillis: string, kind: string, member: string, name: string, number: string}} TimelineEvent */

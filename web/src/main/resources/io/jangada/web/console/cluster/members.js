@@ -15,6 +15,7 @@ const NUMBER_COLUMNS = [
   { label: 'Applied', value: (member) => member.report?.appliedIndex },
   { label: 'Match', value: (member, state) => progressOf(state, member)?.matchIndex },
   { label: 'Lag', value: (member, state) => progressOf(state, member)?.lag },
+  { label: 'Apply lag', value: (member, state) => progressOf(state, member)?.appliedLag },
 ];
 
 /**
@@ -61,7 +62,7 @@ export function membersTable(state) {
     <p class="footnote">
       ${state.members.length > 1 ? `The other members were asked ${age} s before this view.` : nothing}
       ${leader?.report
-        ? html`Match index and lag, in log entries, come from the leader ${userText(memberName(leader), 40)}.`
+        ? html`Match index, lag and apply lag, in log entries, come from the leader ${userText(memberName(leader), 40)}.`
         : 'Only a leader knows match indexes and lag, and none has responded.'}
     </p>`;
 }
