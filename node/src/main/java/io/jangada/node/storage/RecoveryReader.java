@@ -388,7 +388,8 @@ final class RecoveryReader {
                             + MetadataBlock.BYTES
                             + ": both copies are corrupt");
         }
-        if (disk.size(file) != DualCopyFile.BYTES) {
+        // A shorter file has lost its second copy, which is rewritten like a corrupt one.
+        if (disk.size(file) > DualCopyFile.BYTES) {
             throw new RecoveryException(
                     file
                             + ": the file has "

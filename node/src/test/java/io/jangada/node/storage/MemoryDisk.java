@@ -215,7 +215,11 @@ final class MemoryDisk implements Disk {
         note("write", file, position, bytes.remaining());
         Inode inode = inode(file);
         long end = position + bytes.remaining();
-        if (SnapshotFiles.ofData(file) != null && end > inode.now.length) {
+        boolean mayGrow =
+                SnapshotFiles.ofData(file) != null
+                        || (List.of(IdentityFile.FILE, VoteFile.FILE).contains(file)
+                                && end <= DualCopyFile.BYTES);
+        if (mayGrow && end > inode.now.length) {
             long used = names.values().stream().mapToLong(each -> each.now.length).sum();
             if (used + end - inode.now.length > capacity) {
                 throw new NoSpace("no space left", null);

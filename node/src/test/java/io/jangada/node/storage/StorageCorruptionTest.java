@@ -130,10 +130,15 @@ final class StorageCorruptionTest {
                 .containsAll(more)
                 .filteredOn(outcome -> !more.contains(outcome))
                 .containsExactly(
-                        "identity refused", "segment refused", "segment repaired", "vote refused");
+                        "identity refused",
+                        "identity repaired",
+                        "segment refused",
+                        "segment repaired",
+                        "vote refused",
+                        "vote repaired");
         assertThat(counts)
-                .containsEntry("identity refused", 8192 / STEP + 1)
-                .containsEntry("vote refused", 8192 / STEP + 1);
+                .containsEntry("identity refused", 4096 / STEP + 1)
+                .containsEntry("vote refused", 4096 / STEP + 1);
     }
 
     @ParameterizedTest
