@@ -150,9 +150,6 @@ public final class DirectoryReport {
         if (what.endsWith(DataDirectory.UNFINISHED_FORCE)) {
             return "repeat that call";
         }
-        if (what.startsWith(directory.resolve(DataDirectory.PEERS).toString())) {
-            return "delete that file; the member will create it again";
-        }
         if (what.startsWith(DataDirectory.BOOTS + ": both copies are corrupt")) {
             return "delete %s, start the member, and re-admit it if its peers refuse it"
                     .formatted(directory.resolve(DataDirectory.BOOTS));

@@ -59,8 +59,11 @@ final class DirectoryVerifier {
             storage.findings().forEach(finding -> findings.add(reword(finding)));
             try {
                 IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
-            } catch (IOException unusable) {
-                findings.add(refusal(unusable));
+            } catch (IOException damaged) {
+                findings.add(
+                        new Finding(
+                                Finding.Effect.IGNORED,
+                                DataDirectory.PEERS + ": " + damaged.getMessage()));
             }
             StorageReader reader = new StorageReader(disk, storage);
             reader.checkBoots(finding -> findings.add(reword(finding)));

@@ -78,7 +78,7 @@ final class VerifyTest {
         assertThat(damaged.canStart()).isFalse();
         assertThat(damaged.toString())
                 .contains("cluster is corrupt", "remove the member")
-                .contains("peers is corrupt", "delete that file")
+                .contains("peers is corrupt", "will be skipped")
                 .contains("cannot be loaded", "a version of the application that reads")
                 .endsWith("damaged");
     }

@@ -167,7 +167,7 @@ public final class DataDirectory implements Closeable {
     }
 
     public IncarnationFile openPeers() throws IOException {
-        return IncarnationFile.open(path.resolve(PEERS));
+        return IncarnationFile.openOrReset(path.resolve(PEERS));
     }
 
     /** Releases the lock. */
