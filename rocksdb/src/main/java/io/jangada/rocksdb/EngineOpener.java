@@ -16,6 +16,7 @@ final class EngineOpener {
 
     /** Adds what it finds to {@code damage}. A damaged engine starts with its compactions off. */
     static NativeDatabase open(Path directory, RocksDbOptions options, DamageRecord damage) {
+        DerivedFiles.repair(directory);
         try {
             return NativeDatabase.open(
                     directory,

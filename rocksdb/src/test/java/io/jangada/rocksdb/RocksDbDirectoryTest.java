@@ -113,7 +113,16 @@ class RocksDbDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CURRENT", "MANIFEST-.*"})
+    @ValueSource(strings = {"", "MANIFEST-999999\n"})
+    void derivesCurrentFromTheOnlyManifest(String damaged) throws IOException {
+        directory.close();
+        Files.writeString(file("CURRENT"), damaged);
+
+        assertThat(contents(requireNonNull(directory.open()))).containsExactly("KEYS key=value");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MANIFEST-.*"})
     void reportsMissingFileAsCorruptionAndSetsTheRestAside(String pattern) throws IOException {
         directory.close();
         Path missing = file(pattern);
