@@ -35,6 +35,9 @@ import java.util.stream.Stream;
 public final class DirectoryLayout {
     private static final System.Logger LOG = System.getLogger(DirectoryLayout.class.getName());
 
+    static final String MERGED_ADVICE =
+            "if one member/ was copied over another, delete the whole folder and copy it again";
+
     private static final String INCARNATION = "incarnation";
     private static final String REPLACED = "replaced-";
     private static final String REPLACING = "replaced.tmp";
@@ -123,8 +126,12 @@ public final class DirectoryLayout {
         }
     }
 
-    /** Adds a remedy to a refusal that may be due to a folder of 0.5.0 that was moved alone. */
+    /** Adds a remedy to a refusal that may be due to how {@code member/} was put in place. */
     String explainRefusal(String reason) {
+        if (reason.contains("belongs to another")
+                || reason.contains("older than the write-ahead log")) {
+            return reason + "; " + MERGED_ADVICE;
+        }
         boolean lacksOuterFiles =
                 reason.contains("the directory belongs to") || reason.contains("missing or empty");
         if (selfContained || identity == null || !lacksOuterFiles) {

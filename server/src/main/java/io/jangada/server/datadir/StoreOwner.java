@@ -78,7 +78,7 @@ final class StoreOwner {
             owner = "another data directory of member " + member;
         }
         throw new StartupException(
-                "the store in %s belongs to %s; if one member/ was copied over another, delete the whole folder and copy it again; otherwise put this member's own store back, or move that one away"
-                        .formatted(store, owner));
+                "the store in %s belongs to %s; %s; otherwise put this member's own store back, or move that one away"
+                        .formatted(store, owner, DirectoryLayout.MERGED_ADVICE));
     }
 }
