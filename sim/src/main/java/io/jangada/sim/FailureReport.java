@@ -9,7 +9,6 @@ import io.jangada.sim.script.ScriptRecorder;
 import io.jangada.sim.script.ScriptRun;
 import io.jangada.sim.script.ViolationReport;
 import io.jangada.sim.seed.Draw;
-import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.RunPlan;
 import io.jangada.sim.seed.Scene;
 import io.jangada.sim.seed.SceneShrinker;
@@ -32,12 +31,13 @@ public final class FailureReport {
     private FailureReport() {}
 
     /**
-     * Runs one seed of a family and returns its report, or an empty list if the seed passes. Takes
-     * only JDK types, so that it can be called across class loaders.
+     * Runs one seed of a {@link SeedSelection} and returns its report, or an empty list if the seed
+     * passes. Takes only JDK types, so that it can be called across class loaders.
      */
-    public static List<String> of(String family, long seed) {
-        Scene scene = Draw.scene(Family.of(family), seed, SeedRunner.FAULT_PHASE_NANOS);
-        RunPlan plan = SeedSelection.of(Family.of(family)).plans(seed).getFirst();
+    public static List<String> of(String selection, long seed) {
+        SeedSelection chosen = SeedSelection.parse(selection);
+        Scene scene = Draw.scene(chosen.family(), seed, SeedRunner.FAULT_PHASE_NANOS);
+        RunPlan plan = chosen.plans(seed).getFirst();
         World.Run run = plan.world(scene).run();
         return run.violation() == null
                 ? List.of()

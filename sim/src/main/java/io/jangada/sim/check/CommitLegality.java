@@ -42,9 +42,7 @@ final class CommitLegality extends Invariant {
         Members members = sight.configurations().latestAt(server.log, server.log.last());
         Set<ServerId> durableOn =
                 sight.members().stream()
-                        .filter(member ->
-                                member.durable.matchesUpTo(server.log, commit)
-                                        || member.formerlyDurable.matchesUpTo(server.log, commit))
+                        .filter(member -> member.hasPersisted(server.log, commit))
                         .map(ShadowMember::id)
                         .collect(Collectors.toCollection(TreeSet::new));
         return ConfigurationHistory.isQuorum(members, durableOn::contains)

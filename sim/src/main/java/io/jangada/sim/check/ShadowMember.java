@@ -31,6 +31,9 @@ public final class ShadowMember {
     /** What was durable on the disk that an operator has replaced. */
     final DigestLog formerlyDurable = new DigestLog();
 
+    /** What was durable before a start found damage. A leader may hold its acknowledgement. */
+    private final DigestLog durableBeforeDamage = new DigestLog();
+
     /** How often an operator has replaced the disk. */
     int diskNumber;
 
@@ -166,6 +169,15 @@ public final class ShadowMember {
         while (!pendingHardStates.isEmpty() && !pendingHardStates.remove().equals(hardState)) {}
     }
 
+    /** Whether a leader may count this member for the entries of {@code other} up to an index. */
+    boolean hasPersisted(DigestLog other, long index) {
+        return durable.matchesUpTo(other, index)
+                || formerlyDurable.matchesUpTo(other, index)
+                || (suspectFrom > 0
+                        && log.matchesUpTo(other, index)
+                        && durableBeforeDamage.matchesUpTo(other, index));
+    }
+
     /** Releases the member from the promises that it made on its previous disk. */
     void diskReplaced() {
         formerlyDurable.copyFrom(durable);
@@ -188,6 +200,9 @@ public final class ShadowMember {
      * recovered log.
      */
     void started(HardState hardState, long firstSuspect) {
+        if (suspectFrom == 0) {
+            durableBeforeDamage.copyFrom(durable);
+        }
         suspectFrom = firstSuspect > log.last() ? 0 : firstSuspect;
         running = true;
         diskUnknown = false;

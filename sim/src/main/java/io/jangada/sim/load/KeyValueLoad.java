@@ -11,6 +11,7 @@ import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.history.CommittedRevision;
 import io.jangada.sim.history.History;
+import io.jangada.sim.history.KeyChange;
 import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.RevisionOrderChecker;
 import io.jangada.sim.history.Wgl;
@@ -21,7 +22,9 @@ import io.jangada.sim.world.StoreWorkload;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -222,7 +225,21 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
      * Searches for a linearization of the history so far. It can be called wherever the run ended.
      */
     public Wgl.Verdict search() {
-        return Wgl.check(history(), stepsMax);
+        // A write of unknown outcome may have had no effect, so an order without it is a proof too.
+        Wgl.Verdict quick = Wgl.check(withoutUncommittedWrites(), stepsMax);
+        return quick instanceof Wgl.Verdict.Linearizable ? quick : Wgl.check(history(), stepsMax);
+    }
+
+    /** Each write of unknown outcome can double the search, and most were never committed. */
+    private History withoutUncommittedWrites() {
+        Set<KeyChange> changes = new LinkedHashSet<>();
+        committed.values().forEach(revision -> changes.addAll(revision.changes()));
+        return new History(
+                operations().stream()
+                        .filter(each ->
+                                each.response() != null
+                                        || changes.containsAll(each.request().changes()))
+                        .toList());
     }
 
     /** Returns the clients' operations so far, with their outcomes. */

@@ -11,6 +11,7 @@ import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.Features;
 import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.SessionLifetimeCheck;
 import io.jangada.sim.world.Setup;
@@ -81,7 +82,11 @@ public final class SessionLoad implements StoreWorkload<Result> {
      */
     public static World<Result> world(
             long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size, Flood flood) {
-        return new SessionLoad(size, flood, setup).world(seed, setup, faults);
+        World<Result> world = new SessionLoad(size, flood, setup).world(seed, setup, faults);
+        if (seed % 2 != 0) {
+            Features.of(world).keepOnHeap(); // Only then does a restart restore a snapshot.
+        }
+        return world;
     }
 
     /** Like {@link #world}, with a {@link ModelMachine} in place of the database. */

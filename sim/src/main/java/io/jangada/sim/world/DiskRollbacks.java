@@ -98,7 +98,9 @@ final class DiskRollbacks implements Extension {
         if (world.eventQueue().now() >= world.setup().troubled()) {
             return;
         }
-        if (!host.isUp() || !hasEveryPeerSeen(host, handshakes.guard(host).claim(), 0)) {
+        if (!host.isUp()
+                || world.hosts().stream().anyMatch(DiskRollbacks::mayNeedSnapshot)
+                || !hasEveryPeerSeen(host, handshakes.guard(host).claim(), 0)) {
             later(this::nextEpisode);
             return;
         }
@@ -108,6 +110,14 @@ final class DiskRollbacks implements Extension {
             case CLONED -> runClone(host);
             case FOREIGN -> tryForeignDisks(host);
         }
+    }
+
+    /** An earlier victim whose log cannot rebuild its store does not vote after a crash. */
+    private static boolean mayNeedSnapshot(SimHost<?> host) {
+        Member<?> member = host.member();
+        return host.durable != null
+                && host.durable.check().isRebuilding()
+                && (member == null || member.status().snapshotIndex() > 0);
     }
 
     /**

@@ -265,6 +265,33 @@ final class InvariantOracleTest {
     }
 
     @Test
+    void i8CountsEntryThatWasDurableBeforeItBecameSuspect() {
+        appendFirstEntry(TWO, Standing.FOLLOWER, 1, COMMAND, 1);
+        commitWhileSecondServerIsSuspect();
+        assertThat(violatedInvariant()).isNull();
+    }
+
+    @Test
+    void i8RejectsSuspectEntryThatWasNeverDurable() {
+        step(
+                TWO,
+                status(TWO, Standing.FOLLOWER, 1, 1, 0, 0),
+                DUE,
+                List.of(COMMAND),
+                append(1, 1, 1, false));
+        commitWhileSecondServerIsSuspect();
+        assertThat(violatedInvariant()).isEqualTo("I8");
+    }
+
+    private void commitWhileSecondServerIsSuspect() {
+        becomeLeader(ONE, 1, 0);
+        appendFirstEntry(ONE, Standing.LEADER, 1, COMMAND, 1);
+        oracle.crashed(TWO);
+        oracle.recovered(TWO, new HardState(1, null), log(1), 1);
+        commitAsLeader(ONE, 1, 1);
+    }
+
+    @Test
     void i8RejectsCommitOfEarlierTerm() {
         appendFirstEntry(ONE, Standing.FOLLOWER, 1, COMMAND, 1);
         appendFirstEntry(TWO, Standing.FOLLOWER, 1, COMMAND, 1);

@@ -11,6 +11,9 @@ import io.jangada.sim.mutants.InvalidMutantException;
 import io.jangada.sim.mutants.Mutant;
 import io.jangada.sim.mutants.MutantCatalogue;
 import io.jangada.sim.mutants.MutantCompiler;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -80,7 +83,7 @@ final class ScenarioWriterTest {
                                 loader,
                                 io.jangada.sim.FailureReport.class.getName(),
                                 "of",
-                                "mix",
+                                "mix profile=legacy",
                                 11L);
                 List<String> scenario = RaftScenarioRunner.scenario(printed);
 
@@ -93,6 +96,17 @@ final class ScenarioWriterTest {
                 assertThat(RaftScenarioRunner.diagram(printed).getLast()).contains("! ", "I8: ");
             }
         }
+    }
+
+    @Test
+    void everyMessageOfShippedMembersIsMatchedWithItsSender() {
+        Scene scene = Draw.scene(Family.CALM, 1, 2_000_000_000L);
+        ScriptRecorder recorder = new ScriptRecorder(scene.setup().members(), scene.setup().core());
+        assertThat(scene.world().withWitness(recorder).run().violation()).isNull();
+        assertThat(recorder.executedSteps())
+                .filteredOn(each -> each.step() instanceof ScriptStep.Deliver)
+                .isNotEmpty()
+                .noneMatch(each -> each.sent().equals("?"));
     }
 
     private static String last(List<String> lines, String what) {

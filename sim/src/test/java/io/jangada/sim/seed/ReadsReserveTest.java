@@ -3,6 +3,7 @@ package io.jangada.sim.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.world.Profile;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,9 @@ final class ReadsReserveTest {
                         .toList();
         for (Scene scene : narrowScenes) {
             Scene busy = new Scene(scene.seed(), scene.setup(), BUSY, List.of());
-            assertThat(workload.world(busy).run().violation()).as("seed %d", scene.seed()).isNull();
+            // Only in this profile does the allowance depend on the workload.
+            RunPlan plan = new RunPlan(workload, Profile.LEGACY, null);
+            assertThat(plan.world(busy).run().violation()).as("seed %d", scene.seed()).isNull();
         }
     }
 }
