@@ -376,15 +376,16 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Makes the leader hand over to the responsive voter with the longest log, and completes with
-     * the new leader's id.
+     * the new leader's id. It skips voters that are behind in applying.
      */
     public CompletableFuture<Long> transferLeadership() {
         return gate.submit(() -> transfers.transfer(null));
     }
 
     /**
-     * Makes a voter the leader, and completes with its id. Proposals wait meanwhile, for at most
-     * two election timeouts if the voter does not respond.
+     * Makes a voter the leader, and completes with its id. The voter must first apply what is
+     * committed; the request times out if it stays behind. Proposals then wait, for at most two
+     * election timeouts.
      */
     public CompletableFuture<Long> transferLeadership(long to) {
         ServerId target = Arguments.requireId("to", to);

@@ -660,8 +660,9 @@ public final class Node<R> implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership from this member, which must be the leader (Raft thesis §3.10). New
-     * proposals wait during the transfer, for at most twice the minimum election timeout.
+     * Transfers leadership from this member, which must be the leader (Raft thesis §3.10). The
+     * target first has one election timeout to apply what is committed. New proposals wait during
+     * the transfer, for at most twice the minimum election timeout.
      *
      * @param to the voter that should lead, or null for the responsive voter with the longest log
      */

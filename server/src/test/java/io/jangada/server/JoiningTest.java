@@ -108,6 +108,11 @@ final class JoiningTest {
                         .containsExactlyInAnyOrder("default", "second");
                 assertServesOnlyLocalReads(second);
                 assertNotReady(second);
+                MetricsScrape.await(
+                        first,
+                        "jangada_follower_apply_lag_entries{follower=\"%x\"}"
+                                .formatted(added.getID()),
+                        0);
                 promote(cluster, added.getID());
                 assertThat(second.body("/readyz")).isEqualTo("ok\n");
                 assertThat(list(second)).noneMatch(Member::getIsLearner);
