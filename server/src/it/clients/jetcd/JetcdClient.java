@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Exercises a cluster with jetcd and checks each response. Arguments: the http:// endpoints. */
 final class JetcdClient {
@@ -41,8 +42,33 @@ final class JetcdClient {
                 same(true, status.getDbSize() > 0);
             }
         }
+        String unready = System.getProperty("unready");
+        if (unready != null) {
+            besideUnreadyMember("round_robin", unready, endpoints[0]);
+            besideUnreadyMember("pick_first", unready, endpoints[0]);
+        }
         System.out.println("all is as it should be");
         System.exit(0);
+    }
+
+    /** Concurrent puts are each applied once, for long enough to meet the first endpoint. */
+    private static void besideUnreadyMember(String policy, String... endpoints) throws Exception {
+        try (Client client =
+                Client.builder().endpoints(endpoints).loadBalancerPolicy(policy).build()) {
+            KV kv = client.getKVClient();
+            long puts = 0;
+            long start = System.nanoTime();
+            while (System.nanoTime() - start < 2_000_000_000L) {
+                for (var put :
+                        Stream.generate(() -> kv.put(bytes(policy), bytes("x")))
+                                .limit(8)
+                                .toList()) {
+                    put.get();
+                    puts++;
+                }
+            }
+            same(puts, kv.get(bytes(policy)).get().getKvs().getFirst().getVersion());
+        }
     }
 
     private static void same(Object expected, Object is) {

@@ -89,6 +89,24 @@ final class BackupRestoreTest extends ClusterTestBase {
     }
 
     @Test
+    void memberThatRestartsWithoutQuorumBacksUpWhatItHadApplied() throws IOException {
+        RaftNode<Long> before = cluster.start(cluster.founder(1, 2));
+        cluster.start(cluster.founder(2, 2));
+        TestCluster.await("readiness without a request", () -> before.status().isReady());
+        cluster.add(1, 5);
+        long applied = before.backup(root.resolve("before")).index();
+        cluster.stop(2);
+        TestCluster.await("the lost quorum", () -> !before.status().isReady());
+        cluster.stop(1);
+
+        RaftNode<Long> survivor = cluster.start(cluster.founder(1, 2));
+
+        assertThat(survivor.backupLocal(root.resolve("after")).index())
+                .isGreaterThanOrEqualTo(applied);
+        assertThat(survivor.status().readiness().reason()).contains("no leader is known");
+    }
+
+    @Test
     void memberWithoutQuorumTakesOnlyALocalBackup() throws IOException {
         Path file = root.resolve("backup");
         RaftNode<Long> survivor = cluster.start(cluster.founder(1, 2).requestTimeout(SHORT));

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.Node;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -131,6 +132,13 @@ final class TestMember implements AutoCloseable {
                         config.name(),
                         MemberUrl.texts(config.advertiseClientUrls()),
                         config.quotaBytes());
+    }
+
+    /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */
+    void closeNode() throws ReflectiveOperationException {
+        Field node = MemberServer.class.getDeclaredField("node");
+        node.setAccessible(true);
+        ((Node<?>) node.get(member)).close();
     }
 
     void awaitQuorumLost() {

@@ -3,6 +3,7 @@ package io.jangada.server.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.jangada.server.FreePorts;
 import io.jangada.server.it.TestProcess.ExitResult;
 
 import org.junit.jupiter.api.Tag;
@@ -70,14 +71,33 @@ final class OtherClientsIT {
                 "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
                 "-DincludeScope=runtime",
                 "-DoutputDirectory=" + libraries);
-        assertPasses(
+        List<String> free =
+                FreePorts.free(3).stream().map(port -> "http://127.0.0.1:" + port).toList();
+        try (TestProcess unready = startWithoutQuorum(free.get(0), free.get(1), free.get(2))) {
+            unready.awaitLine("not ready to serve");
+            assertPasses(
+                    List.of(
+                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-Dunready=" + free.getFirst(),
+                            "--class-path",
+                            libraries + "/*",
+                            CLIENTS.resolve("jetcd/JetcdClient.java").toString()),
+                    urls());
+        }
+    }
+
+    private TestProcess startWithoutQuorum(String client, String peer, String absentPeer) {
+        List<String> command = new ArrayList<>(JangadaCommand.server());
+        command.addAll(
                 List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "--class-path",
-                        libraries + "/*",
-                        CLIENTS.resolve("jetcd/JetcdClient.java").toString()),
-                urls());
+                        "--data-dir=" + folder.resolve("unready"),
+                        "--listen-client-urls=" + client,
+                        "--advertise-client-urls=" + client,
+                        "--listen-peer-urls=" + peer,
+                        "--initial-advertise-peer-urls=" + peer,
+                        "--initial-cluster=default=" + peer + ",absent=" + absentPeer));
+        return TestProcess.start(folder.resolve("unready.log"), command);
     }
 
     @Test
