@@ -35,4 +35,7 @@ public interface Observer {
 
     /** Like {@link #stepped}, for a step of {@link Raft#repair}. */
     default void repaired(Raft raft, RepairInput input, List<Output> outputs) {}
+
+    /** Like {@link #stepped}, for a step of {@link Raft#restoreCommitIndex}. */
+    default void commitIndexRestored(Raft raft, List<Output> outputs) {}
 }

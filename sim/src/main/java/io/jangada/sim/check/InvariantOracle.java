@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 public final class InvariantOracle {
     private final ClusterHistory history = new ClusterHistory();
     private final TreeMap<ServerId, ShadowMember> shadows = new TreeMap<>();
+    private final TreeMap<ServerId, Long> restoredCommits = new TreeMap<>();
     private final ConfigurationHistory configurations;
     private final Invariant.ClusterView cluster;
     private final LogMatching logMatching = new LogMatching();
@@ -148,6 +149,25 @@ public final class InvariantOracle {
             server.trustUpTo(index);
         }
         checkStep(server, now, null, List.of(), outputs);
+    }
+
+    /** Checks a step of {@link Raft#restoreCommitIndex}, given the member's status after it. */
+    public void commitIndexRestored(ServerId id, Status now, List<Output> outputs) {
+        ShadowMember server = shadow(id);
+        long index = now.commitIndex();
+        if (index > committed() || !history.committed.matchesUpTo(server.log, index)) {
+            report(
+                    "Y3",
+                    "%s restored the commit index %d, but no leader has committed that entry"
+                            .formatted(id, index));
+        }
+        restoredCommits.put(id, index);
+        checkStep(server, now, null, List.of(), outputs);
+    }
+
+    /** Returns the commit index that {@code id} has restored since its start, or 0. */
+    public long restoredCommitIndex(ServerId id) {
+        return restoredCommits.getOrDefault(id, 0L);
     }
 
     private static boolean mayReconfigure(Output output) {
@@ -366,6 +386,7 @@ public final class InvariantOracle {
         DigestLog found = checkRecoveredState(id, hardState, prevTerm, log);
         server.log.copyFrom(found);
         server.started(hardState, suspectFrom);
+        restoredCommits.remove(id);
     }
 
     /**

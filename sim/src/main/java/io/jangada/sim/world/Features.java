@@ -99,6 +99,9 @@ public final class Features<R> {
         if (isShipped()) {
             world.add(new ProgressCheck(world));
         }
+        if (isShipped()) {
+            world.add(new ReadinessCheck(world));
+        }
         for (Variant variant : variants) {
             world.coverage().count(variant.label());
             world.add(variant.extension(world));

@@ -328,7 +328,7 @@ final class SimHost<R> {
                         takesShortcuts && release != Release.OLD);
     }
 
-    private boolean isShipped() {
+    boolean isShipped() {
         return world.features().isShipped() && takesShortcuts && release != Release.OLD;
     }
 

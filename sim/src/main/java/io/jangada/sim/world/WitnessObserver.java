@@ -47,4 +47,10 @@ final class WitnessObserver<R> implements Observer {
     public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
         world.repaired(host, raft, input, outputs);
     }
+
+    @Override
+    public void commitIndexRestored(Raft raft, List<Output> outputs) {
+        world.trace(host.id, "restores its commit index:", outputs);
+        world.oracle().commitIndexRestored(host.id, raft.status(), outputs);
+    }
 }

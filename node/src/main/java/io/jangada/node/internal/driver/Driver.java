@@ -728,7 +728,9 @@ public final class Driver<R> implements Part {
     private void restoreCommitIndex(long index) {
         if (!snapshots.isRebasing() && !repairs.isBlocked()) {
             recorder.interrupt();
-            raft.restoreCommitIndex(index).forEach(output -> execute(output, null, List.of()));
+            List<Output> outputs = raft.restoreCommitIndex(index);
+            observer.commitIndexRestored(raft, outputs);
+            outputs.forEach(output -> execute(output, null, List.of()));
         }
     }
 
