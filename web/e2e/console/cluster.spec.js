@@ -142,6 +142,7 @@ test('shows the new leader after a kill, and stays useful without a quorum', asy
   await page.reload();
   await expect(page.getByRole('main')).toContainText(/No quorum\s*1 of 3 voters respond/);
   await expect(page.getByRole('alert')).toContainText(`${viewer.name} knows no leader`);
+  await expect(page.getByRole('main')).toContainText(`${viewer.name} is not ready: no leader is known`);
   await expectAccessible(page);
   await page.getByRole('link', { name: 'Keys' }).click();
   await page.getByRole('link', { name: 'load' }).click();

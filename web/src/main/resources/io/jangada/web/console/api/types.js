@@ -18,7 +18,7 @@
 
 /** @typedef {{authEnabled: boolean, user: string, expired: boolean, unrestricted: boolean, readable: {key: string, end: string}[]}} Access */
 /** @typedef {{id: string, name: string, peerUrls: string[], clientUrls: string[], voter: boolean, learner: boolean, release: string, report?: Report}} Member */
-/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth}} Report */
+/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string}}} Report */
 /** @typedef {{damagedEntries: number, repairedEntries: string, scrubPasses: string, awaitsSnapshot: boolean}} StorageHealth */
 /** @typedef {{id: string, matchIndex: string, lag: string, responsive: boolean, appliedLag?: string}} Follower */
 /** @typedef {{clockMillis: string, reads: string, writes: string, requestLatency: Histogram, fsyncLatency: Histogram}} Counters */

@@ -73,6 +73,7 @@ export function healthOf(state, member) {
   if (!report && !member.name) return { tone: 'warning', text: 'Not started' };
   if (isHealthUnknown(state, member)) return { tone: 'warning', text: 'Unknown' };
   if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
+  if (report.notReady?.cause === 'REFUSED') return { tone: 'danger', text: 'Refused' };
   if (report.alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
   if (report.storage?.awaitsSnapshot || report.storage?.damagedEntries) return { tone: 'danger', text: 'Damaged' };
   if (!report.leader) return { tone: 'warning', text: 'No leader' };
@@ -80,6 +81,7 @@ export function healthOf(state, member) {
   if (!report.caughtUp) return { tone: 'warning', text: 'Catching up' };
   const unapplied = BigInt(report.commitIndex) - BigInt(report.appliedIndex);
   if (BigInt(progress?.lag ?? 0) + unapplied > LAG_ENTRIES_MAX) return { tone: 'warning', text: 'Lagging' };
+  if (report.notReady) return { tone: 'warning', text: 'Not ready' };
   return { tone: 'good', text: 'Healthy' };
 }
 

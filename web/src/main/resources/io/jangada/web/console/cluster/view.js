@@ -22,12 +22,20 @@ function activeAlarms({ members }) {
   return [...names].map((alarm) => `${alarm} on ${members.filter((member) => member.report?.alarms.includes(alarm)).map(memberName).join(', ')}`);
 }
 
+/** @param {import('../api/types.js').Member} member */
+function notReadyNotice(member) {
+  const reason = member.report?.notReady?.reason;
+  if (!reason) return nothing;
+  return html`<p class="notice warning"><strong>${userText(memberName(member), 40)} is not ready:</strong> ${userText(reason, 1000)}</p>`;
+}
+
 /** @param {ClusterState} state */
 function notices(state) {
   const self = selfOf(state);
   const leaderless = html`<p class="notice warning" role="alert"><strong>${userText(memberName(self), 40)} knows no leader.</strong>
     It cannot serve writes or linearizable reads. The console shows what it has stored, which may be out of date.</p>`;
   return html`${self.report.leader ? nothing : leaderless}
+    ${state.members.map(notReadyNotice)}
     ${activeAlarms(state).map((alarm) => html`<p class="notice danger" role="alert"><strong>Alarm ${userText(alarm)}.</strong>
       Writes that need space are rejected. Delete keys and compact, or free disk space.</p>`)}`;
 }
