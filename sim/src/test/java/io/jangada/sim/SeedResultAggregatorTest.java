@@ -7,6 +7,7 @@ import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.Scene;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,12 +25,16 @@ final class SeedResultAggregatorTest {
 
     @TempDir Path folder;
 
-    private final List<SimCommand.SeedResult> done = new ArrayList<>();
+    private static final List<SimCommand.SeedResult> done = new ArrayList<>();
     private Path file = Path.of("");
 
     @BeforeEach
-    void run() {
+    void chooseFile() {
         file = folder.resolve("below/progress.json");
+    }
+
+    @BeforeAll
+    static void run() {
         for (long seed = 3; seed < 9; seed++) {
             Scene scene = Draw.scene(Family.CRASH, seed, SHORT);
             done.add(new SimCommand.SeedResult(scene, scene.world().run(), 1_000 * seed));
