@@ -4,6 +4,7 @@ import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.Ruling;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
@@ -26,6 +28,7 @@ final class BootHandshakes implements Extension {
     private static final double ANSWERS_LOST = 0.1;
     private static final double WRITES_INTERRUPTED = 0.05;
     private static final int WRITE_OPERATIONS = 5;
+    private static final int FOUNDER_WAIT_ELECTION_TIMEOUTS = 3;
 
     /** The state of the connection from one host to another. */
     private static final class Link {
@@ -97,6 +100,32 @@ final class BootHandshakes implements Extension {
         }
     }
 
+    @Override
+    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+        if (host.bootGuard != null && world.features().isShipped()) {
+            host.bootGuard.founding().begin(member.members().all(), founderWaitNanos());
+        }
+    }
+
+    /** How long a founder keeps trying another founder that it cannot reach. */
+    long founderWaitNanos() {
+        return FOUNDER_WAIT_ELECTION_TIMEOUTS * world.setup().core().electionTimeoutMin();
+    }
+
+    /** Passes an event to the host's founding guard, which may write. */
+    private void tellFounding(SimHost<?> host, Consumer<FoundingGuard> event) {
+        BootGuard guard = host.bootGuard;
+        if (guard != null && host.isUp() && world.features().isShipped()) {
+            var unused =
+                    write(
+                            host,
+                            () -> {
+                                event.accept(guard.founding());
+                                return true;
+                            });
+        }
+    }
+
     /** The guard of the host's latest process. */
     BootGuard guard(SimHost<?> host) {
         return latestBoot(host).guard();
@@ -135,6 +164,18 @@ final class BootHandshakes implements Extension {
         BootGuard.Connection inbound = link.inbound;
         if (inbound != null && inbound.isFenced()) {
             close(link);
+            return false;
+        }
+        if (inbound != null
+                && world.features().isShipped()
+                && inbound.isFirstSharedEntry(frame.message())
+                && write(
+                                to,
+                                () -> {
+                                    inbound.recordPartner();
+                                    return true;
+                                })
+                        == null) {
             return false;
         }
         return inbound == null ? link.open : inbound.isMutual();
@@ -177,6 +218,11 @@ final class BootHandshakes implements Extension {
                 boolean due = faulty || !isOpen(from, to);
                 if (due && from.isUp() && !from.isPaused() && isReachable(from, to)) {
                     hello(from, to);
+                } else if (from.bootGuard != null
+                        && from.isUp()
+                        && !from.isPaused()
+                        && !isReachable(from, to)) {
+                    from.bootGuard.founding().onUnreachable(to.id, 0);
                 }
             }
         }
@@ -196,6 +242,12 @@ final class BootHandshakes implements Extension {
         if (caller == null || to.bootGuard == null) {
             connect(from, to, null);
             return;
+        }
+        if (guard(to).hasOtherHistory(from.id, caller.partners())) {
+            world.oracle()
+                    .report(
+                            "B2",
+                            "%s took the log of %s for another history".formatted(to.id, from.id));
         }
         BootClaim claim = caller.claim();
         Ruling ruling = write(to, () -> guard(to).judge(from.id, claim, 0, true));
@@ -234,12 +286,17 @@ final class BootHandshakes implements Extension {
             from.bootGuard.onAcceptedBy(to.id);
         }
         world.onConnected(from, to);
+        tellFounding(from, founding -> founding.onAccepted(to.id));
     }
 
     private void answer(SimHost<?> from, SimHost<?> to, Ruling ruling) {
         BootGuard caller = guard(from);
         if (Boolean.TRUE.equals(write(from, () -> caller.onRuling(ruling)))) {
             world.trace(from.id, "takes from", to.id, ruling);
+        }
+        if (ruling instanceof Ruling.Refused refused
+                && refused.cause() == Ruling.Cause.OTHER_INCARNATION) {
+            tellFounding(from, founding -> founding.onKnownWithOtherDirectory(to.id));
         }
         Member<?> member = from.member();
         if (member != null

@@ -105,7 +105,10 @@ final class ClusterVersionCheck {
                 world.eventQueue().now()
                         - ELECTION_TIMEOUTS_PER_ATTEMPT * world.setup().core().electionTimeoutMin();
         boolean allows = host.isUp() && running[host.number] == Release.NEW;
-        if (!allows && allowedUntil[host.number] < attemptStart) {
+        boolean absent =
+                leader.bootGuard != null
+                        && leader.bootGuard.founding().absentFounders().contains(member);
+        if (!allows && !absent && allowedUntil[host.number] < attemptStart) {
             report("V1", "%s proposed a raise that %s does not allow", leader.id, member);
         }
     }

@@ -25,6 +25,9 @@ public enum Variant {
     /** See {@link DiskRollbacks}. */
     DISK_ROLLBACK,
 
+    /** See {@link FoundingAccidents}. */
+    FOUNDING,
+
     /** See {@link ApplyStalls}. */
     APPLY_STALL,
 
@@ -40,6 +43,7 @@ public enum Variant {
             case NONE -> new Extension() {};
             case OLD_RELEASE -> RollingUpgrade.stalled(world);
             case ROLLING_UPGRADE -> RollingUpgrade.complete(world);
+            case FOUNDING -> new FoundingAccidents(world);
             case DISK_ROLLBACK -> new DiskRollbacks(world);
             case APPLY_STALL -> new ApplyStalls<>(world);
             case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
