@@ -234,6 +234,10 @@ final class DurabilityCheck {
         }
     }
 
+    boolean isBackupRequested() {
+        return backupsRequested > 0;
+    }
+
     void onSnapshotForFollower(long at) {
         if (!followerNeedsSnapshot) {
             report("I30", "took a snapshot at entry %d, but no follower has asked for another", at);

@@ -6,6 +6,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.world.SnapshotFailures.Purpose;
 
 import org.jspecify.annotations.Nullable;
 
@@ -141,13 +142,15 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     @Override
     public @Nullable Image snapshot() {
         check.onSnapshot(appliedIndex(), machine.isDurable());
-        return withHeader(machine.snapshot());
+        Purpose purpose =
+                machine.isDurable() || check.isBackupRequested() ? Purpose.BACKUP : Purpose.SAVE;
+        return withHeader(capture(purpose, machine::snapshot));
     }
 
     @Override
     public @Nullable Image snapshotForFollower() {
         check.onSnapshotForFollower(appliedIndex());
-        return withHeader(machine.snapshotForFollower());
+        return withHeader(capture(Purpose.EXPORT, machine::snapshotForFollower));
     }
 
     private @Nullable Image withHeader(@Nullable Image image) {

@@ -8,10 +8,12 @@ import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.world.SnapshotFailures.Purpose;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -34,6 +36,7 @@ sealed class MonitoredStateMachine<R> implements StateMachine<R> permits Monitor
     private final InvariantOracle oracle;
     private final ServerId id;
     private @Nullable Listener listener;
+    private SnapshotFailures.@Nullable Injector snapshotFailures;
     private long state = INITIAL_STATE;
     private long index;
     private int clusterVersion = ClusterVersion.INITIAL;
@@ -58,6 +61,16 @@ sealed class MonitoredStateMachine<R> implements StateMachine<R> permits Monitor
 
     void listen(Listener next) {
         listener = next;
+    }
+
+    void failSnapshots(SnapshotFailures.Injector injector) {
+        snapshotFailures = injector;
+    }
+
+    @Nullable Image capture(Purpose purpose, Supplier<@Nullable Image> source) {
+        return snapshotFailures == null
+                ? source.get()
+                : snapshotFailures.capture(purpose, index, source);
     }
 
     long appliedIndex() {
@@ -159,7 +172,7 @@ sealed class MonitoredStateMachine<R> implements StateMachine<R> permits Monitor
         if (listener != null) {
             listener.onSnapshot(index);
         }
-        Image image = machine.snapshot();
+        Image image = capture(Purpose.SAVE, machine::snapshot);
         return image == null
                 ? null
                 : Image.withHeader(

@@ -3,6 +3,7 @@ package io.jangada.sim.world;
 import io.jangada.node.Chance;
 import io.jangada.node.Clock;
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
@@ -550,6 +551,20 @@ final class SimHost<R> {
         @Override
         public void fatal(String reason, @Nullable Throwable cause) {
             fatalReason = reason;
+        }
+
+        /**
+         * The member survives any such failure, which must not hide a fault of the state machine.
+         */
+        @Override
+        public void snapshotFailed(long index, Throwable cause) {
+            boolean damage =
+                    machine instanceof DurableStateMachine<?> store
+                            && store.isCausedByDamage(cause);
+            if (!damage && !(cause instanceof SnapshotFailures.InjectedException)) {
+                world.oracle()
+                        .report("I23", id + " failed in its snapshot at " + index + ": " + cause);
+            }
         }
 
         @Override

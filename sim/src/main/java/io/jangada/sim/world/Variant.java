@@ -34,6 +34,9 @@ public enum Variant {
     /** See {@link LogDamageInjector}. */
     LOG_DAMAGE,
 
+    /** See {@link SnapshotFailures}. */
+    SNAPSHOT_FAILURE,
+
     /** See {@link StoreOperator}. */
     LOST_STORE;
 
@@ -47,13 +50,18 @@ public enum Variant {
             case DISK_ROLLBACK -> new DiskRollbacks(world);
             case APPLY_STALL -> new ApplyStalls<>(world);
             case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
+            case SNAPSHOT_FAILURE -> new SnapshotFailures(world);
             case LOST_STORE -> new StoreOperator<>(world);
         };
     }
 
     /** Whether some seeds keep the store on the heap, as an application's state machine may. */
     boolean alsoRunsOnHeap() {
-        return this == NONE || this == APPLY_STALL || this == DISK_ROLLBACK || this == LOG_DAMAGE;
+        return this == NONE
+                || this == APPLY_STALL
+                || this == DISK_ROLLBACK
+                || this == LOG_DAMAGE
+                || this == SNAPSHOT_FAILURE;
     }
 
     /** Draws by rendezvous hashing, so that a new variant changes only the seeds that it takes. */
