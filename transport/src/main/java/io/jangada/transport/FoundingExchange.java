@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.grpc.Metadata;
+import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.RefusalAdvice;
@@ -88,6 +89,13 @@ final class FoundingExchange {
                     calledWithoutData.remove(peer);
                 }
             }
+        }
+    }
+
+    /** Takes the hello of a verified member of this cluster. */
+    void onHello(ServerId peer, @Nullable BootClaim claim) {
+        if (guard != null && claim != null && !claim.emptyLog()) {
+            guard.founding().onCalledWithData(peer);
         }
     }
 

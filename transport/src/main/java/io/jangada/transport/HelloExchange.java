@@ -305,6 +305,7 @@ final class HelloExchange {
         if (knownIncarnation != hello.incarnation()) {
             incarnations.remember(from, hello.incarnation());
         }
+        founding.onHello(from, claim);
         peers.recordVerified(from, hello.peerUrls());
         return accepted;
     }

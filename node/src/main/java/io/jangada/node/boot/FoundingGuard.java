@@ -42,7 +42,7 @@ public final class FoundingGuard {
     /** The founders that have neither answered nor been given up. */
     private final Set<ServerId> awaited = new ConcurrentSkipListSet<>();
 
-    /** The founders at whose address a server with data refuses this member without objecting. */
+    /** The founders at whose address a server with data runs that has not accepted this member. */
     private final Set<ServerId> holdingData = new ConcurrentSkipListSet<>();
 
     private final Map<ServerId, Contact> contacts = new ConcurrentSkipListMap<>();
@@ -91,6 +91,16 @@ public final class FoundingGuard {
         boots.withdrawObjection(peer);
         holdingData.remove(peer);
         recordAnswer(peer, Contact.ACCEPTED);
+    }
+
+    /**
+     * The peer's own hello shows data, so the cluster exists even if the peer cannot be reached.
+     */
+    public void onCalledWithData(ServerId peer) {
+        // Checked after the addition, because the acceptance may arrive on another thread.
+        if (founders.contains(peer) && holdingData.add(peer) && boots.isAcceptedBy(peer)) {
+            holdingData.remove(peer);
+        }
     }
 
     /** The peer knows this member with another data directory. */

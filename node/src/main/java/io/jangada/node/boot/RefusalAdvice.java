@@ -55,8 +55,8 @@ public final class RefusalAdvice {
     /** For an empty founder that may follow a leader, but not elect a member without data. */
     static String awaitsLeader(Collection<ServerId> peers) {
         return ("this member founds no cluster and waits for a leader: its log is empty, and the"
-                    + " servers at the addresses of the members %s have data and refuse it for the"
-                    + " reason in its log output. %s")
+                    + " servers at the addresses of the members %s have data and have not accepted"
+                    + " it; its log output says why. %s")
                 .formatted(peers, LOST_MAJORITY);
     }
 

@@ -135,6 +135,17 @@ class FoundingGuardTest {
     }
 
     @Test
+    void founderThatCallsWithDataIsNotGivenUp() {
+        guard.onCalledWithData(B);
+        giveUpB();
+        assertThat(guard.allows(POLL)).isFalse();
+        boots.onAcceptedBy(B);
+        guard.onAccepted(B);
+        guard.onCalledWithData(B);
+        assertThat(guard.allows(POLL)).isTrue();
+    }
+
+    @Test
     void memberWithDataOrThatJoinsWaitsForNoFounder() throws IOException {
         start(FOUNDERS, false);
         guard.onKnownWithOtherDirectory(B);
