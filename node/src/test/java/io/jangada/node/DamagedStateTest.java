@@ -133,8 +133,11 @@ final class DamagedStateTest extends DurableClusterTestBase {
         VirtualMember victim = world.follower();
         loseDownloads();
         victim.storage.damaged = true;
+        victim.applying = false; // The entry is in the middle of a batch.
+        add(2);
         var _ = world.await(world.leader().add(READS_DAMAGE));
-        add(5);
+        add(3);
+        victim.applying = true;
         victim = restarts ? world.restart(victim) : victim;
         world.run(20_000 * MS);
 

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 public final class RepairFrames {
     private static final byte ENTRY_RESPONSE = 2;
     private static final byte SNAPSHOT_REQUEST = 3;
+    private static final byte SNAPSHOT_RESPONSE = 4;
+    private static final byte TURN_RESPONSE = 17;
 
     /** An entry that a member sends as an intact copy. */
     record Copy(long index, long term, Payload payload) {}
@@ -44,6 +46,16 @@ public final class RepairFrames {
     /** Whether the sender asks for a snapshot to repair its state. */
     public static boolean isSnapshotRequest(Frame frame) {
         return hasType(frame, SNAPSHOT_REQUEST);
+    }
+
+    /** Whether the sender has a snapshot ready for the receiver's repair. */
+    public static boolean isSnapshotOffer(Frame frame) {
+        return hasType(frame, SNAPSHOT_RESPONSE) && frame.payloads().getFirst().size() > 2;
+    }
+
+    /** Whether the sender gives the receiver its turn to replace a damaged state. */
+    public static boolean isTurnGrant(Frame frame) {
+        return hasType(frame, TURN_RESPONSE) && frame.payloads().getFirst().bytes().at(1) == 1;
     }
 
     private static boolean hasType(Frame frame, byte type) {

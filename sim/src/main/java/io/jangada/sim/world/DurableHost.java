@@ -20,6 +20,7 @@ final class DurableHost<R> implements MachineStorage.Host {
     private final Choice choice;
     private final DurabilityCheck check;
     private final MachineStorage<R> storage;
+    private final StoreDamage damage = new StoreDamage();
 
     /** The longest time that a flush of this host takes. */
     private final long flushDelayNanos;
@@ -38,6 +39,10 @@ final class DurableHost<R> implements MachineStorage.Host {
         this.check = check;
         this.flushDelayNanos = choice.spread(10 * FLUSH_DELAY_MIN_NANOS, FLUSH_DELAY_MAX_NANOS);
         this.storage = storage.apply(this);
+    }
+
+    StoreDamage damage() {
+        return damage;
     }
 
     DurabilityCheck check() {
@@ -101,6 +106,7 @@ final class DurableHost<R> implements MachineStorage.Host {
     /** Discards the state machine's state while the host is down. */
     void discardState() {
         storage.discard();
+        damage.clear();
         check.onStateLost();
     }
 

@@ -74,6 +74,35 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     }
 
     @Override
+    public R apply(long index, Bytes command) {
+        failIfUnreadable(index);
+        return super.apply(index, command);
+    }
+
+    @Override
+    public void applyWithoutResult(long index, Bytes command) {
+        failIfUnreadable(index);
+        super.applyWithoutResult(index, command);
+    }
+
+    /** Only a batch's first command fails, because a workload's model advances by whole batches. */
+    private void failIfUnreadable(long index) {
+        if (check.lastCommand() <= appliedIndex()) {
+            host.damage().beforeCommand(index);
+        }
+    }
+
+    @Override
+    public @Nullable String damage() {
+        return host.damage().describe();
+    }
+
+    @Override
+    public boolean isCausedByDamage(Throwable thrown) {
+        return thrown instanceof StoreDamage.UnreadableException;
+    }
+
+    @Override
     void onCommand(long index) {
         check.onCommand(index, state());
         if (clusterVersion() > ClusterVersion.INITIAL && !machine.isDurable()) {
@@ -83,6 +112,7 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
 
     @Override
     public void commit(Position position) {
+        boolean replaced = restored != null;
         if (restored != null) {
             check.onRestored(restored.index(), position.index(), restored.seekable());
             resume(position.index(), restored.state());
@@ -91,6 +121,9 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
         }
         check.onCommit(position);
         machine.commit(position);
+        if (replaced) {
+            host.damage().clear();
+        }
     }
 
     @Override

@@ -37,6 +37,9 @@ public enum Variant {
     /** See {@link SnapshotFailures}. */
     SNAPSHOT_FAILURE,
 
+    /** See {@link StoreDamageInjector}. */
+    STORE_DAMAGE,
+
     /** See {@link StoreOperator}. */
     LOST_STORE;
 
@@ -51,6 +54,7 @@ public enum Variant {
             case APPLY_STALL -> new ApplyStalls<>(world);
             case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
             case SNAPSHOT_FAILURE -> new SnapshotFailures(world);
+            case STORE_DAMAGE -> new StoreDamageInjector(world);
             case LOST_STORE -> new StoreOperator<>(world);
         };
     }
