@@ -402,6 +402,7 @@ final class SessionTest {
     @Test
     void expiryThatARequestOvertookHasNoEffect() {
         startAt(2);
+        cluster.loseProgress = true; // Otherwise the stalled leader hands over.
         SessionId session = open(Duration.ofSeconds(1));
         VirtualMember leader = cluster.leader();
         leader.applying = false;
