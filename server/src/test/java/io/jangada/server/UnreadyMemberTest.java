@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** What clients get from a member that cannot serve, or that has no quorum. */
 final class UnreadyMemberTest {
@@ -104,7 +105,7 @@ final class UnreadyMemberTest {
 
             member.closeNode();
 
-            assertThat(end.get().getDescription()).isEqualTo(BEHIND);
+            assertThat(end.get(1, TimeUnit.MINUTES).getDescription()).isEqualTo(BEHIND);
             assertThat(member.body("/health")).contains("NOT READY: this member has stopped");
             assertThat(member.body("/readyz")).contains("failed: this member has stopped");
         }
