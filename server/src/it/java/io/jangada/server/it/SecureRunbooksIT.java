@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -23,6 +25,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +43,7 @@ import java.util.stream.Stream;
  * The runbooks share one cluster, because starting members takes most of the time.
  */
 @Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class SecureRunbooksIT {
     private static final int REMOVED = 3;
     private static final String EXISTING = "--initial-cluster-state=existing";
@@ -53,11 +59,46 @@ final class SecureRunbooksIT {
     private String initialCluster = "";
 
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void everyRunbookWorksOnAFoundedCluster() throws IOException {
+        followRunbooks(() -> found(JangadaCommand.server()));
+    }
+
+    @Test
+    @Tag("slow")
+    void everyRunbookWorksOnARestoredCluster() throws IOException {
+        followRunbooks(() -> {
+            found(JangadaCommand.server());
+            Path backup = folder.resolve("origin.db");
+            a.control("snapshot", "save", backup.toString());
+            restoreCluster(backup);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void everyRunbookWorksOnAnUpgradedCluster(PreviousRelease release) throws IOException {
+        followRunbooks(() -> {
+            found(release.command("server"));
+            for (Server server : founders) {
+                server.stop();
+                server.start();
+                server.awaitData();
+            }
+            Await.until(
+                    "the cluster version rises",
+                    () ->
+                            a.call(client -> client.versionedStatus(a.clientUrl())).clusterVersion()
+                                    > 1);
+        });
+    }
+
     @SuppressWarnings("SystemOut")
-    void everyRunbookWorksUnderSecure() throws IOException {
+    private void followRunbooks(Runnable createCluster) throws IOException {
         try {
             issueCertificates("certs");
+            createCluster.run();
+            readmitMemberWithLostDisk();
             moveFromHttpToHttps();
             addAndPromoteLearner();
             moveAndRemoveLeader();
@@ -68,6 +109,8 @@ final class SecureRunbooksIT {
             Path backup = backUp();
             recoverFromLostMajority();
             restoreCluster(backup);
+            readmitMemberWithLostDisk();
+            changeAllAddresses();
             restoreWithDataDirAlone(backup);
             repairSingleMember();
         } catch (AssertionError | RuntimeException failure) {
@@ -81,12 +124,60 @@ final class SecureRunbooksIT {
         Stream.of(a, b, c, d).forEach(Server::kill);
     }
 
-    private void moveFromHttpToHttps() {
+    private void found(List<String> release) {
         founders.forEach(server -> server.scheme = "http");
         initialCluster = cluster(founders);
-        founders.forEach(Server::start);
+        founders.forEach(server -> server.start(release));
         founders.forEach(Server::awaitServing);
         a.call(client -> client.put("kept", "yes"));
+    }
+
+    private void readmitMemberWithLostDisk() {
+        String id = c.id();
+        c.kill();
+        c.generation++;
+        a.awaitData();
+        c.start();
+        assertThat(c.program().awaitExit()).isEqualTo(JangadaCommand.HALTED);
+        a.control("member", "readmit", id);
+        c.start();
+        c.awaitData();
+        assertThat(c.id()).isEqualTo(id);
+    }
+
+    /** The members take each other's hosts, on which their old ports are closed. */
+    private void changeAllAddresses() {
+        long revision = a.call(client -> client.put("kept", "yes")).header().revision();
+        founders.forEach(Server::kill);
+        String first = a.host;
+        a.host = b.host;
+        b.host = c.host;
+        c.host = first;
+        initialCluster = cluster(founders);
+        Server newest =
+                Collections.max(
+                        founders, Comparator.comparing(this::lastUsableEntry, Arrays::compare));
+        newest.start("--force-new-cluster");
+        newest.awaitData();
+        newest.control("member", "update", newest.id(), "--peer-urls=" + newest.peerUrl());
+        for (Server server : List.of(newest.next(), newest.next().next())) {
+            server.generation++;
+            join(newest, server);
+            server.awaitData();
+            assertThat(server.status().header().revision()).isEqualTo(revision);
+        }
+    }
+
+    /** Returns the term and the index of the line "usable" that {@code verify} prints. */
+    private long[] lastUsableEntry(Server server) {
+        String report = succeed("verify", server.data().toString());
+        Matcher usable =
+                Pattern.compile("usable +up to index (\\d+) of term (\\d+)").matcher(report);
+        assertThat(usable.find()).as(report).isTrue();
+        return new long[] {Long.parseLong(usable.group(2)), Long.parseLong(usable.group(1))};
+    }
+
+    private void moveFromHttpToHttps() {
         for (Server server : founders) {
             String id = server.id();
             String update = "--peer-urls=" + server.peerUrl().replace("http:", "https:");
@@ -106,7 +197,7 @@ final class SecureRunbooksIT {
     }
 
     private void addAndPromoteLearner() {
-        join(d, "--learner");
+        join(a, d, "--learner");
         a.controlWhenHealthy("member", "promote", d.awaitId());
         d.awaitData();
     }
@@ -127,7 +218,7 @@ final class SecureRunbooksIT {
         c.generation++;
         a.awaitData();
         a.controlWhenHealthy("member", "remove", id);
-        join(c);
+        join(a, c);
         c.awaitData();
         assertThat(c.id()).isNotEqualTo(id);
     }
@@ -200,7 +291,7 @@ final class SecureRunbooksIT {
         a.start();
         a.awaitData();
         b.generation++;
-        join(b);
+        join(a, b);
         b.awaitData();
     }
 
@@ -223,7 +314,7 @@ final class SecureRunbooksIT {
             server.start();
         }
         founders.forEach(Server::awaitData);
-        assertThat(b.call(client -> client.put("new", "write")).header().revision())
+        assertThat(b.call(client -> client.put("kept", "yes")).header().revision())
                 .isGreaterThan(1_000_000_000);
     }
 
@@ -266,11 +357,11 @@ final class SecureRunbooksIT {
     }
 
     /** Adds {@code server} and starts it with the initial cluster that the command prints. */
-    private void join(Server server, String... flags) {
+    private void join(Server through, Server server, String... flags) {
         List<String> add = new ArrayList<>(List.of("member", "add", server.name));
         add.add("--peer-urls=" + server.peerUrl());
         add.addAll(List.of(flags));
-        String printed = a.controlWhenHealthy(add.toArray(String[]::new));
+        String printed = through.controlWhenHealthy(add.toArray(String[]::new));
         Matcher cluster = Pattern.compile("ETCD_INITIAL_CLUSTER=\"(.*)\"").matcher(printed);
         assertThat(cluster.find()).as(printed).isTrue();
         server.start(EXISTING, "--initial-cluster=" + cluster.group(1));
@@ -374,7 +465,11 @@ final class SecureRunbooksIT {
         }
 
         void start(String... flags) {
-            List<String> command = new ArrayList<>(JangadaCommand.server());
+            start(JangadaCommand.server(), flags);
+        }
+
+        void start(List<String> release, String... flags) {
+            List<String> command = new ArrayList<>(release);
             command.addAll(List.of("--name=" + name, "--data-dir=" + data()));
             command.add("--listen-client-urls=" + clientUrl());
             command.add("--advertise-client-urls=" + clientUrl());
