@@ -143,9 +143,12 @@ public final class RaftNode<R> implements AutoCloseable {
     private @Nullable String stopReason() {
         String reason = events.stopReason();
         if (reason == null && bootGuard.isRefused()) {
-            return ("the peers refuse the directory of member %d, which is an older or a second"
-                            + " copy; call readmitMember on another member")
-                    .formatted(self.value());
+            String founding = bootGuard.founding().describe();
+            return founding != null
+                    ? MemberEvents.withLibraryAdvice(founding)
+                    : ("the peers refuse the directory of member %d, which is an older or a second"
+                                    + " copy; call readmitMember on another member")
+                            .formatted(self.value());
         }
         return reason;
     }

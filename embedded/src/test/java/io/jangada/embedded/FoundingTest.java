@@ -99,6 +99,33 @@ class FoundingTest {
     }
 
     @Test
+    void soleFounderOfAGrownClusterGivesWayAndItsAdviceWorks() throws IOException {
+        RaftNode<Long> first = cluster.start(cluster.founder(1, 1));
+        cluster.add(1, 7);
+        TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
+        for (long id = 2; id <= 3; id++) {
+            cluster.start(cluster.joiner(id, 1));
+            first.addMember(id, cluster.address(id)).join();
+        }
+        for (int start = 0; start < 2; start++) {
+            cluster.stop(1);
+            cluster.start(cluster.founder(1, 1).directory(root.resolve("wiped")));
+            awaitReason(1, "has lost its data");
+            assertThat(cluster.node(1).propose(Counter.add(1)).join())
+                    .isInstanceOf(RaftOutcome.Rejected.class);
+        }
+
+        cluster.stop(1);
+        RaftNode<Long> joiner =
+                cluster.start(cluster.joiner(1, 2).directory(root.resolve("joined")));
+        TestCluster.await("the refusal", () -> joiner.status().stopReason().isPresent());
+        cluster.stop(1);
+        cluster.node(cluster.leader()).readmitMember(1).join();
+        cluster.start(cluster.joiner(1, 2).directory(root.resolve("joined")));
+        assertThat(cluster.sum(1)).isEqualTo(7);
+    }
+
+    @Test
     void memberOfARestoredClusterIsReadmittedWithUnchangedSettings() throws IOException {
         startWithData(true);
         cluster.stop(3);

@@ -139,6 +139,15 @@ final class FoundingExchange {
         }
     }
 
+    /** Takes a refusal from an address that this member's configuration does not list. */
+    void onRefusedByUnlistedPeer(ServerId peer, String description) {
+        if (guard != null && HandshakeErrors.isOtherIncarnation(description)) {
+            guard.founding().onKnownByUnlistedPeer(peer);
+            logRefusal(guard.founding());
+            onOtherHistory(peer);
+        }
+    }
+
     /** Reports that the data at the address of {@code peer} does not stem from this member's. */
     void onOtherHistory(ServerId peer) {
         if (guard != null && !hasEmptyLog()) {

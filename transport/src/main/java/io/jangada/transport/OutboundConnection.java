@@ -359,6 +359,10 @@ final class OutboundConnection {
             helloExchange
                     .founding()
                     .onRefused(peer, String.valueOf(status.getDescription()), trailers);
+        } else {
+            helloExchange
+                    .founding()
+                    .onRefusedByUnlistedPeer(peer, String.valueOf(status.getDescription()));
         }
     }
 

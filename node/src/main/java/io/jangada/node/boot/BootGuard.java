@@ -226,6 +226,14 @@ public final class BootGuard {
         }
     }
 
+    /** Refuses this directory, whose log is that of a cluster that {@code peer} already has. */
+    synchronized void revokeFounding(ServerId peer) {
+        if (!state.refused()) {
+            state = state.withObjections(new TreeMap<>(Map.of(peer, Objection.RAN_BEFORE)));
+            markRefused();
+        }
+    }
+
     synchronized void withdrawObjection(ServerId peer) {
         SortedMap<ServerId, Objection> next = new TreeMap<>(state.objections());
         if (next.remove(peer) != null) {
@@ -533,6 +541,9 @@ public final class BootGuard {
     public void updateStatus(boolean emptyLog, boolean leads) {
         this.emptyLog = emptyLog;
         this.leads = leads;
+        if (emptyLog) {
+            founding.onEmptyLog();
+        }
     }
 
     /** Takes whether this member leads or follows a leader. */

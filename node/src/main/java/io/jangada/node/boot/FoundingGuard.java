@@ -35,6 +35,9 @@ public final class FoundingGuard {
         UNREACHABLE
     }
 
+    /** For how many times the wait a sole founder gives way to a cluster that knows it. */
+    private static final int PROBATION_WAITS = 10;
+
     private final ServerId self;
     private final BootGuard boots;
     private final LongSupplier clock;
@@ -52,6 +55,9 @@ public final class FoundingGuard {
 
     private volatile Members members = Members.NONE;
     private volatile long giveUpNanos;
+    private volatile long probationEndNanos;
+    private volatile boolean startedBlank;
+    private volatile boolean foundedAlone;
     private volatile boolean begun;
 
     FoundingGuard(ServerId self, BootGuard boots, LongSupplier clock) {
@@ -64,6 +70,15 @@ public final class FoundingGuard {
         members = latest;
     }
 
+    /** A sole founder may have elected itself by the time the transport calls {@link #begin}. */
+    void onEmptyLog() {
+        startedBlank = true;
+    }
+
+    private boolean isAlone() {
+        return members.all().equals(Set.of(self));
+    }
+
     /**
      * Starts to ask, before the first hello. Without this call the member waits for no founder.
      *
@@ -71,9 +86,12 @@ public final class FoundingGuard {
      * @param waitNanos how long to keep trying a founder that cannot be reached
      */
     public void begin(Collection<ServerId> peers, long waitNanos) {
-        giveUpNanos = clock.getAsLong() + waitNanos;
+        long now = clock.getAsLong();
+        giveUpNanos = now + waitNanos;
+        probationEndNanos = now + PROBATION_WAITS * waitNanos;
         begun = true;
         Members initial = members;
+        foundedAlone = startedBlank && isAlone();
         if (boots.isBlank() && initial.isVoter(self)) {
             peers.stream().filter(initial::isVoter).forEach(founders::add);
             founders.remove(self);
@@ -106,7 +124,19 @@ public final class FoundingGuard {
     /** The peer knows this member with another data directory. */
     public void onKnownWithOtherDirectory(ServerId peer) {
         boots.recordObjection(peer, Objection.RAN_BEFORE);
+        onKnownByUnlistedPeer(peer);
         recordAnswer(peer, Contact.REFUSED);
+    }
+
+    /**
+     * A peer that the configuration need not list knows this member with another data directory. A
+     * sole founder has no founder to ask, and learns only this way that its cluster exists and has
+     * grown. It gives way only just after the founding: later, clients rely on its own data.
+     */
+    public void onKnownByUnlistedPeer(ServerId peer) {
+        if (foundedAlone && isAlone() && clock.getAsLong() - probationEndNanos < 0) {
+            boots.revokeFounding(peer);
+        }
     }
 
     /** The peer reports that the cluster has removed this member. */
@@ -170,9 +200,9 @@ public final class FoundingGuard {
         return boots.isBlank() && !awaited.isEmpty();
     }
 
-    /** Whether a peer objects to this member's empty directory. */
+    /** Whether a peer objects to this member's empty directory, or to the cluster it founded. */
     public boolean isRefused() {
-        return boots.isBlank() && !boots.objections().isEmpty();
+        return (boots.isBlank() || boots.isRefused()) && !boots.objections().isEmpty();
     }
 
     /** Whether this member may send or receive {@code message}. */
@@ -198,10 +228,13 @@ public final class FoundingGuard {
 
     /** Says why this member does not found a cluster, and what to do; null if it may. */
     public @Nullable String describe() {
+        SortedMap<ServerId, Objection> objections = boots.objections();
+        if (boots.isRefused() && !objections.isEmpty()) {
+            return RefusalAdvice.foundedAgain(self, objections.firstKey());
+        }
         if (!boots.isBlank()) {
             return null;
         }
-        SortedMap<ServerId, Objection> objections = boots.objections();
         if (!objections.isEmpty()) {
             Map.Entry<ServerId, Objection> first = objections.firstEntry();
             return RefusalAdvice.emptyDirectory(self, first.getKey(), first.getValue());

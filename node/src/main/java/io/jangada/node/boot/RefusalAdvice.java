@@ -52,6 +52,15 @@ public final class RefusalAdvice {
                 + " their data directories";
     }
 
+    /** For a sole founder that has started on an empty directory after its cluster had grown. */
+    static String foundedAgain(ServerId self, ServerId peer) {
+        return ("member %s has lost its data: it started alone on an empty directory, but member %s"
+                    + " shows that its cluster exists. It serves no clients. Start it on its"
+                    + " original data directory if that still exists; otherwise stop it, move this"
+                    + " one away, and start it with %s; it then says how to re-admit it. %s")
+                .formatted(self, peer, JOIN, LOST_MAJORITY);
+    }
+
     /** For an empty founder that may follow a leader, but not elect a member without data. */
     static String awaitsLeader(Collection<ServerId> peers) {
         return ("this member founds no cluster and waits for a leader: its log is empty, and the"

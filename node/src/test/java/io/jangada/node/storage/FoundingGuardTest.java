@@ -96,6 +96,30 @@ class FoundingGuardTest {
     }
 
     @Test
+    void soleFounderStaysRefusedOnceItsGrownClusterHasCalled() throws IOException {
+        start(Members.of(SELF), true);
+        boots.updateStatus(false, true);
+        now += 10 * WAIT - 1;
+        guard.onKnownByUnlistedPeer(B);
+        start(Members.of(SELF), false);
+        assertThat(boots.isRefused()).isTrue();
+        assertThat(guard.describe()).contains("member 3 shows that its cluster exists");
+    }
+
+    @Test
+    void unlistedPeerCannotStopAnEstablishedCluster() throws IOException {
+        start(Members.of(SELF), true);
+        now += 10 * WAIT;
+        guard.onKnownByUnlistedPeer(B);
+        start(Members.of(SELF), false);
+        guard.onKnownByUnlistedPeer(B);
+        start(Members.of(SELF), true);
+        boots.updateLatest(Members.of(SELF, A));
+        guard.onKnownByUnlistedPeer(B);
+        assertThat(boots.isRefused()).isFalse();
+    }
+
+    @Test
     void objectionAfterTheWaitStillCounts() {
         giveUpB();
         guard.onRemoved(B);
