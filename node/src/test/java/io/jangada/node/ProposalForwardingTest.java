@@ -142,6 +142,9 @@ class ProposalForwardingTest {
         assertThat(world.leader()).isSameAs(leader);
         world.all().forEach(one -> one.writing = true);
         world.until(() -> results.stream().allMatch(CompletableFuture::isDone));
+        // The follower completes the results, and may apply them before the leader does.
+        world.until(() ->
+                leader.member.status().lastApplied() == leader.member.status().lastLogIndex());
 
         assertThat(leader.counter.sum).isEqualTo(MANY);
         long resends = 2_000 / 150;
