@@ -7,13 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
+import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
+import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
+import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngineDirectory;
@@ -149,6 +153,33 @@ final class StoreSalvageTest {
         assertThatThrownBy(() -> apply(new Put(Key.of("a"), Value.EMPTY, 0, false, true, false)))
                 .matches(database::isCausedByDamage);
         assertThat(database.store().revision()).isEqualTo(2);
+    }
+
+    @Test
+    void appliesACommandWhoseResultAloneNeedsTheDamagedValue() {
+        Span damaged = Span.of(Key.of("a"));
+        for (Operation operation :
+                List.<Operation>of(
+                        new Put(Key.of("a"), Value.EMPTY, 0, true, false, false),
+                        new DeleteRange(damaged, true),
+                        Range.of(damaged))) {
+            directory = new MemoryEngineDirectory();
+            database = open();
+            put("a");
+            corrupt(Table.VALUES, 0);
+            Txn txn =
+                    new Txn(
+                            List.of(),
+                            List.of(operation, Put.of(Key.of("b"), Value.EMPTY)),
+                            List.of());
+            ResultBudget budget = ResultBudget.unlimited().exceedOnCorruption();
+
+            Result _ = database.apply(2, Commands.encode(txn, Long.MAX_VALUE), budget);
+
+            assertThat(budget.isExceeded()).as("%s", operation).isTrue();
+            assertThat(database.store().revision()).isEqualTo(3);
+            assertThat(database.store().keys()).isEqualTo(operation instanceof DeleteRange ? 1 : 2);
+        }
     }
 
     @Test

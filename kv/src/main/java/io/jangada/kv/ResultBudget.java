@@ -1,7 +1,10 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.EngineException;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +45,7 @@ public final class ResultBudget {
     private boolean sortsInPasses;
     private long keysInPasses;
     private boolean forCommand;
+    private boolean exceedsOnCorruption;
 
     /** The pins of what the result has left on disk. */
     private final List<Pin> pins = new ArrayList<>(0);
@@ -141,6 +145,28 @@ public final class ResultBudget {
     public ResultBudget limitPayload(long bytesMax) {
         payloadBytesMax = requireNotNegative("bytesMax", bytesMax);
         return this;
+    }
+
+    /**
+     * Makes corrupt data that only a command's result needs exceed this budget. The command is then
+     * applied in full, and does not throw. Returns this budget.
+     */
+    public ResultBudget exceedOnCorruption() {
+        exceedsOnCorruption = true;
+        return this;
+    }
+
+    /** Runs a read that changes nothing; see {@link #exceedOnCorruption}. */
+    <T> Optional<T> tryRead(Supplier<T> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (EngineException failure) {
+            if (!exceedsOnCorruption || !failure.isCorruption()) {
+                throw failure;
+            }
+            exceeded = true;
+            return Optional.empty();
+        }
     }
 
     private static long requireNotNegative(String name, long value) {

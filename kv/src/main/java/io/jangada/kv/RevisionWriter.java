@@ -2,6 +2,7 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -53,7 +54,7 @@ final class RevisionWriter {
                                 put.ignoreLease() ? old.lease() : put.lease());
         KeyValue prev =
                 put.prevKv() && old != null && budget.tryAdd(old, false)
-                        ? versions.loadReplaced(old, budget)
+                        ? budget.tryRead(() -> versions.loadReplaced(old, budget)).orElse(null)
                         : null;
         write(history, version);
         return new Result.PutResult(currentRevision, prev);
@@ -80,7 +81,9 @@ final class RevisionWriter {
             }
         }
         return new Result.DeleteResult(
-                revision(), keysBefore - sizes.keys(), prevs.finish(currentRevision));
+                revision(),
+                keysBefore - sizes.keys(),
+                budget.tryRead(() -> prevs.finish(currentRevision)).orElse(List.of()));
     }
 
     /** Ends a lease and deletes its keys. */

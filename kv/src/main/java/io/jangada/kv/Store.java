@@ -273,7 +273,9 @@ public final class Store {
                         range.revision() > 0
                                 ? new RevisionView(storage.reader(), range.revision())
                                 : now;
-                yield view.range(range, writer.revision(), compacted, budget);
+                long revision = writer.revision();
+                yield budget.tryRead(() -> view.range(range, revision, compacted, budget))
+                        .orElseGet(() -> new Result.RangeResult(revision, List.of(), false, 0));
             }
             case Put put -> writer.put(put, budget);
             case DeleteRange delete -> writer.delete(delete, budget);

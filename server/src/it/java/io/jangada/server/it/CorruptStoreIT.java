@@ -7,6 +7,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.client.Client;
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
 import io.jangada.server.SessionCalls;
 import io.jangada.server.StoreFiles;
 
@@ -90,6 +92,17 @@ final class CorruptStoreIT {
         awaitLog("no other member can replace it");
         cluster.client(VICTIM).put("intact", "");
         assertThat(StoreFiles.largestTable(cluster.data(VICTIM))).hasFileName(file);
+
+        assertThatThrownBy(this::deleteEachValueAndReturnIt)
+                .hasMessageContaining("the write was applied");
+        cluster.client(VICTIM).put("intact", "still");
+    }
+
+    private void deleteEachValueAndReturnIt() {
+        for (int key = 0; key < VALUES; key++) {
+            cluster.client(VICTIM)
+                    .delete(Operation.Delete.of(Range.key("random/" + key)).withPrevious());
+        }
     }
 
     /** Each checkpoint adds a table of keys, and RocksDB compacts them once it has four. */

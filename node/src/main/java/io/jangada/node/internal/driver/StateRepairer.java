@@ -163,6 +163,10 @@ final class StateRepairer {
                                 : "; this member keeps serving what is intact")
                         + (peers.others().isEmpty()
                                 ? "; no other member can replace it, so restore a backup"
+                                        + (halted
+                                                ? ""
+                                                : ", or overwrite the unreadable data and compact"
+                                                        + " its history")
                                 : ", and waits for a snapshot from an intact member")
                         + ". Check this member's disk");
     }

@@ -105,8 +105,8 @@ final class KvWrite implements RequestExecutor.ResultHandler {
         // Without it, this reads like gRPC's own error for an oversized response.
         String text =
                 ("the write was applied at revision %d, but its response exceeds this member's"
-                                + " limits (2 GiB, %d keys scanned, or the free memory for"
-                                + " responses; for more memory, %s); do not retry it")
+                     + " limits (2 GiB, %d keys scanned, or the free memory for responses; for more"
+                     + " memory, %s) or needs corrupt data; do not retry it")
                         .formatted(
                                 result.revision(), WriteBudgets.SCANNED_KEYS_MAX, memory.advice());
         responder.out.onError(Status.RESOURCE_EXHAUSTED.withDescription(text).asRuntimeException());

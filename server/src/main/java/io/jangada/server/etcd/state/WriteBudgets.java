@@ -62,7 +62,8 @@ public final class WriteBudgets {
         return ResultSizeLimits.onDisk(SCANNED_KEYS_MAX)
                 .rescanAbove(Math.min(keys, ResultSizeLimits.UNRESERVED_KEYS))
                 .limitSortedKeys(keys)
-                .sortInPasses();
+                .sortInPasses()
+                .exceedOnCorruption();
     }
 
     /** Counts {@code result} until the batch ends. */
