@@ -21,7 +21,10 @@ public final class Readiness {
         /** The member has yet to apply what was committed before it started. */
         public static final Cause CATCHING_UP = new Cause("CATCHING_UP");
 
-        /** The member has lagged behind its leader for an election timeout. */
+        /**
+         * The member has lagged behind its leader for an election timeout, or its state machine is
+         * stuck.
+         */
         public static final Cause BEHIND = new Cause("BEHIND");
 
         /** The member takes no part in the cluster until an operator acts. */

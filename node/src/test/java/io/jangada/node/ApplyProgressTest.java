@@ -146,6 +146,18 @@ class ApplyProgressTest {
     }
 
     @Test
+    void stuckLeaderWithoutASuccessorIsNotReady() {
+        world.await(leader.member.read(ReadMode.READ_INDEX));
+        assertThat(leader.member.readiness().isReady()).isTrue();
+        stall(leader, first, second);
+        world.run(6 * TIMEOUT);
+        assertThat(world.leader()).isSameAs(leader);
+        assertThat(leader.member.readiness().reason()).contains("state machine is stuck");
+        leader.applying = true;
+        world.until(() -> leader.member.readiness().isReady());
+    }
+
+    @Test
     void transferWaitsForShortBacklog() {
         stall(first);
         var transfer = leader.member.transferLeadership(first.id);

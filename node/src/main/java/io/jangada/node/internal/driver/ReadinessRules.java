@@ -76,6 +76,11 @@ public final class ReadinessRules {
         if (!startup.isOpen()) {
             return Readiness.notReady(Cause.CATCHING_UP, describeWait(status));
         }
+        if (driver.applyMonitor().isStuck()) {
+            return Readiness.notReady(
+                    Cause.BEHIND,
+                    "this member's state machine is stuck after index " + status.lastApplied());
+        }
         return Readiness.READY;
     }
 

@@ -39,6 +39,7 @@ public final class ApplyMonitor {
 
     private long roundNanos;
     private boolean lastRoundSlow;
+    private volatile boolean stuck;
 
     public ApplyMonitor(long electionTimeoutNanos, long now) {
         this.timeoutNanos = electionTimeoutNanos;
@@ -82,6 +83,7 @@ public final class ApplyMonitor {
             roundIndex = readyIndex;
             roundNanos = 0;
         }
+        stuck = stalledNanos() >= STUCK_TIMEOUTS * timeoutNanos;
         report(stalledBefore, isLeader);
     }
 
@@ -105,7 +107,8 @@ public final class ApplyMonitor {
         return lastRoundSlow || Math.max(roundNanos, turnNanos) >= timeoutNanos;
     }
 
+    /** The result of the last tick. Any thread. */
     public boolean isStuck() {
-        return stalledNanos() >= STUCK_TIMEOUTS * timeoutNanos;
+        return stuck;
     }
 }
