@@ -113,6 +113,7 @@ final class JoiningTest {
                         "jangada_follower_apply_lag_entries{follower=\"%x\"}"
                                 .formatted(added.getID()),
                         0);
+                MetricsScrape.await(first, "jangada_snapshot_failures_total", 0);
                 promote(cluster, added.getID());
                 assertThat(second.body("/readyz")).isEqualTo("ok\n");
                 assertThat(list(second)).noneMatch(Member::getIsLearner);
