@@ -53,7 +53,17 @@ record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy) {
         }
         disk.force(temporary);
         disk.rename(temporary, file);
-        disk.forceDirectory();
+        try {
+            disk.forceDirectory();
+        } catch (IOException failure) {
+            // A later fsync may succeed without the name, so the next start must not find the file.
+            try {
+                disk.delete(file);
+            } catch (IOException second) {
+                failure.addSuppressed(second);
+            }
+            throw failure;
+        }
     }
 
     /** Rewrites both copies, {@code first} (0 or 1) before the other. */
