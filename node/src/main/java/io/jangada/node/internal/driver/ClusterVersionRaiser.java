@@ -49,7 +49,7 @@ final class ClusterVersionRaiser {
     /**
      * @param attemptNanos how long an attempt lasts before its confirmations are discarded
      * @param startReadRound makes the core send heartbeats with a new round number
-     * @param absentFounders supplies the founders that this member has asked in vain
+     * @param absentFounders supplies the founders that this member has found absent
      */
     ClusterVersionRaiser(
             ServerId self,

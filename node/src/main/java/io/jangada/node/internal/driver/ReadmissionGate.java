@@ -42,7 +42,7 @@ final class ReadmissionGate {
         return guard != null && guard.isRefused();
     }
 
-    /** The founders that this member has asked in vain; none without a guard. */
+    /** The founders that this member has found absent; none without a guard. */
     Set<ServerId> absentFounders() {
         return guard == null ? Set.of() : guard.founding().absentFounders();
     }

@@ -360,7 +360,7 @@ public final class RepairCoordinator {
         return state.isHalted();
     }
 
-    /** Whether the member applies nothing until then, so that reads would wait in vain. */
+    /** Whether the member applies nothing until then, so that reads would only time out. */
     boolean isApplyPaused() {
         return state.isPaused();
     }
