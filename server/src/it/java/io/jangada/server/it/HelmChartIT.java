@@ -113,7 +113,7 @@ final class HelmChartIT {
         JsonObject first = pods.getFirst();
         Container shell = kubelet.container(first);
         assertThat(shell.command()).contains("--max-cluster-version=1");
-        containers.start(shell);
+        TestProcess survivor = containers.start(shell);
         assertAliveButNotReady(kubelet, first);
 
         List<TestProcess> others = start(kubelet, pods.subList(1, 3));
@@ -145,6 +145,11 @@ final class HelmChartIT {
 
         others.forEach(TestProcess::close);
         assertAliveButNotReady(kubelet, first);
+        ExitResult withoutQuorum = containers.exec(job, job.command());
+        assertThat(withoutQuorum.status()).as(withoutQuorum.out()).isZero();
+        kept = files(backups);
+
+        survivor.close();
         assertThat(containers.exec(job, job.command()).status()).isOne();
         assertThat(files(backups)).as("after a failed backup").isEqualTo(kept);
     }
