@@ -37,6 +37,7 @@ final class MemberFolderTest {
             take() { cp -a "$TEMPLATES/$1" .; }
             as050() {
               rm -f $1/store $1/incarnation $1/member/cluster $1/member/restored-for-engine
+              rm -r $1/member/wal $1/member/snap $1/member/placeholders
               if [ -d $1/member/store ]; then mv $1/member/store $1; fi
             }
             """;
@@ -151,6 +152,45 @@ final class MemberFolderTest {
 
         shell(folder, remedy);
         assertServes("restored");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    rm -r $D/wal $D/snap                       | To start empty    | mv $D old            | ''
+                    rm -rf $D/wal/* $D/snap/*                  | To keep this data | rm $D/placeholders   | data
+                    mv $D/wal $D/wal.bak                       | deleted or moved  | mv $D/wal.bak $D/wal | data
+                    mv $D/wal $D/snap .; mv $R/wal $R/snap $D  | was replaced      | mv $D/wal $D/snap $R; mv $D old; mv $R $D | restored
+                    rm -r $D/*; mv $R/wal $R/snap $D           | but no data       | mv $D/wal $D/snap $R; rm -r $D; mv $R $D  | restored
+                    """)
+    void walAndSnapAreNotTakenForTheData(
+            String runbook, String advice, String remedy, String expected) throws Exception {
+        String names = "D=data/member; R=restored/member; ";
+        shell(folder, names + "take restored; " + runbook);
+        assertThatThrownBy(() -> assertServes(expected))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining(advice);
+
+        shell(folder, names + remedy);
+        assertServes(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo >wal",
+                "echo >placeholders",
+                "rm wal placeholders; mv snap/placeholder snap/placeholder.new"
+            })
+    void damagedOrUnfinishedPlaceholdersAreWrittenAgain(String damage) throws Exception {
+        shell(folder.resolve("data/member"), damage);
+        assertServes("data");
+        for (String name : List.of("wal", "snap/placeholder", "placeholders")) {
+            assertThat(folder.resolve("data/member/" + name))
+                    .hasSameTextualContentAs(templates.resolve("data/member/" + name));
+        }
     }
 
     @Tag("slow")

@@ -32,6 +32,9 @@ enum DataFileKind {
     private static final String LEFTOVER =
             ".*\\.(tmp|part|inactive)|member/(store/corrupt/|aside-|damaged-|repaired-).*";
 
+    /** They hold no data, and {@code MemberFolderTest} damages and deletes them. */
+    private static final String PLACEHOLDER = "member/(wal|snap/placeholder|placeholders)";
+
     /** The first cell of the row in the manual. */
     final String title;
 
@@ -67,6 +70,7 @@ enum DataFileKind {
 
     private static boolean isKnown(String name) {
         return name.matches(LEFTOVER)
+                || name.matches(PLACEHOLDER)
                 || Stream.of(values()).anyMatch(kind -> name.matches(kind.pattern));
     }
 }

@@ -89,12 +89,13 @@ public record BackupRestorer(
             MirroredText restoring = MirroredText.of(absolute, DataDirectory.RESTORING);
             restoring.write("of " + backup.file() + "\n");
             bootstrap.write(absolute);
+            long incarnation = Chance.system().bits();
             Seed.bootstrap(
                     disks.open(absolute.resolve(DataDirectory.MEMBER)),
                     Identity.expected(
                             bootstrap.clusterId(),
                             bootstrap.memberId(),
-                            Chance.system().bits(),
+                            incarnation,
                             bootstrap.initialCluster()),
                     bootstrap.initialConfiguration(),
                     ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
@@ -102,6 +103,7 @@ public record BackupRestorer(
             if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
                 MirroredText.of(absolute, DataDirectory.RESTORED_FOR_ENGINE).write("");
             }
+            new EtcdPlaceholders(absolute).write(incarnation);
             restoring.delete();
         } catch (UncheckedIOException | IOException failed) {
             throw new StartupException(

@@ -87,6 +87,7 @@ public record DataDirectory(
                             + directory
                             + ": a restore into it was not finished; delete it and restore again");
         }
+        new EtcdPlaceholders(directory).check();
         if (config.forceNewCluster() && !Files.exists(directory.resolve(IDENTITY))) {
             throw new StartupException(
                     "--force-new-cluster needs the data of an existing member, but data directory "
@@ -189,6 +190,7 @@ public record DataDirectory(
                         CorruptAlarmFile alarm = new CorruptAlarmFile(directory);
                         alarm.write(alarm.read());
                         bootstrap.write(directory);
+                        new EtcdPlaceholders(directory).write(storage.identity().incarnation());
                     });
         } catch (StartupException failed) {
             throw unlock(storage, failed);

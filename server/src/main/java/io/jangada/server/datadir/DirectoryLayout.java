@@ -72,7 +72,7 @@ public final class DirectoryLayout {
         this.outerFilesDerived = Files.exists(directory.resolve(INCARNATION));
     }
 
-    private static @Nullable Identity readIdentity(Path member) {
+    static @Nullable Identity readIdentity(Path member) {
         try (Disk disk = ReadOnlyDisk.open(member, (_, _) -> {})) {
             return Recovery.readIdentity(disk);
         } catch (IOException _) {

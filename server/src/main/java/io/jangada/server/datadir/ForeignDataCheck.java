@@ -93,7 +93,8 @@ public final class ForeignDataCheck {
                     MigrationAdvice.ofCopiedBackup(flags, dataDir, database)
                             + ". To keep this member's data instead, move "
                             + snap
-                            + " away");
+                            + " away"
+                            + new EtcdPlaceholders(dataDir).adviceAfterMovingSnap());
         }
     }
 
@@ -219,8 +220,10 @@ public final class ForeignDataCheck {
     private static @Nullable Path findEtcdFile(Path directory) throws IOException {
         Path member = directory.resolve(DataDirectory.MEMBER);
         for (String name : List.of("wal", "snap", "wal.tmp")) {
-            if (Files.isDirectory(member.resolve(name))) {
-                return member.resolve(name);
+            Path folder = member.resolve(name);
+            if (Files.isDirectory(folder)
+                    && !(name.equals("snap") && EtcdPlaceholders.hasOnlyPlaceholder(folder))) {
+                return folder;
             }
         }
         for (Path folder :
