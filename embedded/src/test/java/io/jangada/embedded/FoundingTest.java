@@ -6,6 +6,7 @@ import io.jangada.node.Readiness;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,9 +99,40 @@ class FoundingTest {
         }
     }
 
-    @Test
-    void soleFounderOfAGrownClusterGivesWayAndItsAdviceWorks() throws IOException {
-        RaftNode<Long> first = cluster.start(cluster.founder(1, 1));
+    /** Leaves the directory of a cluster of one, whose id does not follow from its settings. */
+    private void recoverAlone(String origin, Path directory) throws IOException {
+        if (origin.equals("restored")) {
+            Path file = root.resolve("backup");
+            RestoreRefusalTest.writeBackup(file, "test", RestoreRefusalTest.sum(0));
+            cluster.founder(1, 1).directory(directory).restore(file);
+        } else if (origin.equals("forced")) {
+            cluster.start(cluster.founder(1, 1).directory(directory));
+            cluster.add(1, 0);
+            cluster.stop(1);
+            OfflineTools.forceNewCluster(directory, OfflineTools.verify(directory).clusterId(), 1);
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"restored", "forced"})
+    void strayMembersDoNotStopARecoveredCluster(String origin) throws IOException {
+        Path directory = root.resolve("recovered");
+        recoverAlone(origin, directory);
+        startWithData(false);
+        cluster.stop(1);
+        cluster.start(cluster.founder(1, 1).directory(directory));
+        TestCluster.await("a stray call", () -> countLines("TWO HISTORIES") > 0);
+        cluster.add(1, 5);
+        assertThat(cluster.sum(1)).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"founded", "restored", "forced"})
+    void soleFounderOfAGrownClusterGivesWayAndItsAdviceWorks(String origin) throws IOException {
+        Path directory = root.resolve("first");
+        recoverAlone(origin, directory);
+        RaftNode<Long> first = cluster.start(cluster.founder(1, 1).directory(directory));
         cluster.add(1, 7);
         TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
         for (long id = 2; id <= 3; id++) {

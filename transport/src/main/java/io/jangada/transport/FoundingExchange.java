@@ -75,10 +75,19 @@ final class FoundingExchange {
      * @param certified whether the caller's certificate, if one is required, covers such addresses
      */
     void onMismatchedHello(HelloHeader hello, Predicate<List<Address>> certified) {
+        List<Address> advertised = Addresses.parseAll(hello.peerUrls());
+        if (guard != null
+                && guard.founding().isSoleFounder()
+                && showsData(hello)
+                && certified.test(advertised)) {
+            ServerId caller = new ServerId(hello.from());
+            guard.founding().onCalledByOtherCluster(caller);
+            logRefusal(guard.founding());
+            errors.warn(RefusalAdvice.twoHistories(caller + " at " + advertised));
+        }
         if (!hasEmptyLog()) {
             return;
         }
-        List<Address> advertised = Addresses.parseAll(hello.peerUrls());
         for (ServerId peer : peers.configuredIds()) {
             List<Address> configured = peers.configuredAddresses(peer);
             if (!Collections.disjoint(configured, advertised) && certified.test(configured)) {
@@ -90,6 +99,15 @@ final class FoundingExchange {
                 }
             }
         }
+    }
+
+    /** Release 0.4.0 sends no boots, but an index that it knows to be committed. */
+    private static boolean showsData(HelloHeader hello) {
+        HelloHeader.Boots boots = hello.boots();
+        return HelloVersions.hasKnownProtocol(hello)
+                && hello.from() != 0
+                && hello.incarnation() != 0
+                && (boots == null ? hello.belongs() > 1 : !boots.emptyLog() && !boots.refused());
     }
 
     /** Takes the hello of a verified member of this cluster. */

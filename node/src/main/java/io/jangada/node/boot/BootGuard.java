@@ -227,10 +227,21 @@ public final class BootGuard {
     }
 
     /** Refuses this directory, whose log is that of a cluster that {@code peer} already has. */
-    synchronized void revokeFounding(ServerId peer) {
+    synchronized void revokeFounding(ServerId peer, Objection objection) {
         if (!state.refused()) {
-            state = state.withObjections(new TreeMap<>(Map.of(peer, Objection.RAN_BEFORE)));
+            state = state.withObjections(new TreeMap<>(Map.of(peer, objection)));
             markRefused();
+        }
+    }
+
+    boolean isNewCluster() {
+        return state.newCluster();
+    }
+
+    synchronized void endNewCluster() {
+        if (state.newCluster()) {
+            state = state.withNewCluster(false); // even if the write fails
+            store(state);
         }
     }
 
@@ -273,8 +284,9 @@ public final class BootGuard {
         Ruling ruling = decide(peer, claim, knownIncarnation, verified);
         if (verified && ruling instanceof Ruling.Accepted) {
             PeerBoot boot = PeerBoot.of(claim);
-            if (!boot.equals(state.peers().get(peer))) {
-                store(state.withPeer(peer, boot));
+            boolean newCluster = founding.observeHello(peer, claim, state);
+            if (!boot.equals(state.peers().get(peer)) || newCluster != state.newCluster()) {
+                store(state.withPeer(peer, boot).withNewCluster(newCluster));
             }
             if (founding.hasBegun() && !claim.emptyLog() && !emptyLog) {
                 recordPartner(peer); // Two followers exchange no entries.

@@ -23,6 +23,8 @@ import java.util.TreeSet;
  * @param peers the last accepted boot of each peer, the longest unchanged first
  * @param partners the peers that have shared a log with this member
  * @param objections the peers that object to this directory while it is empty
+ * @param newCluster whether each peer that this founder met before its first entry began with an
+ *     empty log, and no member has held the initial cluster version
  */
 record BootState(
         long clusterId,
@@ -32,7 +34,8 @@ record BootState(
         boolean refused,
         SequencedMap<ServerId, PeerBoot> peers,
         SortedSet<ServerId> partners,
-        SortedMap<ServerId, Objection> objections) {
+        SortedMap<ServerId, Objection> objections,
+        boolean newCluster) {
     /** As many as a configuration can have. Only removed members are ever evicted in practice. */
     static final int PEERS_MAX = 64;
 
@@ -63,7 +66,8 @@ record BootState(
                 false,
                 new LinkedHashMap<>(),
                 new TreeSet<>(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                false);
     }
 
     BootState withNextBoot(long id) {
@@ -75,17 +79,34 @@ record BootState(
                 refused,
                 peers,
                 partners,
-                objections);
+                objections,
+                newCluster);
     }
 
     BootState asRefused() {
         return new BootState(
-                clusterId, history, readmission, catchUp, true, peers, partners, objections);
+                clusterId,
+                history,
+                readmission,
+                catchUp,
+                true,
+                peers,
+                partners,
+                objections,
+                newCluster);
     }
 
     BootState asReadmitted(long number, LogPosition position) {
         return new BootState(
-                clusterId, history, number, position, false, peers, partners, new TreeMap<>());
+                clusterId,
+                history,
+                number,
+                position,
+                false,
+                peers,
+                partners,
+                new TreeMap<>(),
+                false);
     }
 
     BootState withPeer(ServerId peer, PeerBoot boot) {
@@ -95,25 +116,62 @@ record BootState(
             next.pollFirstEntry();
         }
         return new BootState(
-                clusterId, history, readmission, catchUp, refused, next, partners, objections);
+                clusterId,
+                history,
+                readmission,
+                catchUp,
+                refused,
+                next,
+                partners,
+                objections,
+                newCluster);
     }
 
     BootState withPartner(ServerId peer) {
         SortedSet<ServerId> next = new TreeSet<>(partners);
         next.add(peer);
         return new BootState(
-                clusterId, history, readmission, catchUp, refused, peers, next, objections);
+                clusterId,
+                history,
+                readmission,
+                catchUp,
+                refused,
+                peers,
+                next,
+                objections,
+                newCluster);
     }
 
     BootState withObjections(SortedMap<ServerId, Objection> next) {
         return new BootState(
-                clusterId, history, readmission, catchUp, refused, peers, partners, next);
+                clusterId,
+                history,
+                readmission,
+                catchUp,
+                refused,
+                peers,
+                partners,
+                next,
+                newCluster);
+    }
+
+    BootState withNewCluster(boolean next) {
+        return new BootState(
+                clusterId,
+                history,
+                readmission,
+                catchUp,
+                refused,
+                peers,
+                partners,
+                objections,
+                next);
     }
 
     ByteBuffer encode() {
         int longs = 5 + history.ids().size() + 5 * peers.size() + objections.size();
         ByteBuffer out =
-                ByteBuffer.allocate(longs * Long.BYTES + 4 + peers.size() + objections.size());
+                ByteBuffer.allocate(longs * Long.BYTES + 5 + peers.size() + objections.size());
         out.putLong(clusterId).putLong(readmission);
         out.putLong(catchUp.index()).putLong(catchUp.term()).put((byte) (refused ? 1 : 0));
         out.putLong(history.epoch()).put((byte) history.ids().size());
@@ -126,6 +184,7 @@ record BootState(
         peers.keySet().forEach(peer -> out.put((byte) (partners.contains(peer) ? 1 : 0)));
         out.put((byte) objections.size());
         objections.forEach((peer, objection) -> out.putLong(peer.value()).put(objection.code()));
+        out.put((byte) (newCluster ? 1 : 0));
         return out.flip();
     }
 
@@ -158,6 +217,7 @@ record BootState(
                 objections.put(new ServerId(in.getLong()), Objection.ofCode(in.get()));
             }
         }
+        boolean newCluster = in.hasRemaining() && in.get() != 0;
         return new BootState(
                 clusterId,
                 new BootHistory(epoch, ids),
@@ -166,6 +226,7 @@ record BootState(
                 refused,
                 peers,
                 partners,
-                objections);
+                objections,
+                newCluster);
     }
 }

@@ -50,7 +50,7 @@ public final class FoundingGuard {
 
     private final Map<ServerId, Contact> contacts = new ConcurrentSkipListMap<>();
 
-    /** The other founders; none unless this member has started as a founder with an empty log. */
+    /** The other founders; none unless this founder has an empty log or a new cluster. */
     private final Set<ServerId> founders = new ConcurrentSkipListSet<>();
 
     private volatile Members members = Members.NONE;
@@ -59,6 +59,7 @@ public final class FoundingGuard {
     private volatile boolean startedBlank;
     private volatile boolean foundedAlone;
     private volatile boolean begun;
+    private volatile boolean versionHeld;
 
     FoundingGuard(ServerId self, BootGuard boots, LongSupplier clock) {
         this.self = self;
@@ -92,7 +93,7 @@ public final class FoundingGuard {
         begun = true;
         Members initial = members;
         foundedAlone = startedBlank && isAlone();
-        if (boots.isBlank() && initial.isVoter(self)) {
+        if ((boots.isBlank() || boots.isNewCluster()) && initial.isVoter(self)) {
             peers.stream().filter(initial::isVoter).forEach(founders::add);
             founders.remove(self);
             awaited.addAll(founders);
@@ -134,9 +135,29 @@ public final class FoundingGuard {
      * grown. It gives way only just after the founding: later, clients rely on its own data.
      */
     public void onKnownByUnlistedPeer(ServerId peer) {
-        if (foundedAlone && isAlone() && clock.getAsLong() - probationEndNanos < 0) {
-            boots.revokeFounding(peer);
+        giveWay(peer, Objection.RAN_BEFORE);
+    }
+
+    /**
+     * A server with the data of another cluster expects one of its members at this address. That is
+     * how a restored or forced cluster appears to its sole founder, whose settings give other ids.
+     */
+    public void onCalledByOtherCluster(ServerId caller) {
+        giveWay(caller, Objection.OTHER_CLUSTER);
+    }
+
+    private void giveWay(ServerId peer, Objection objection) {
+        if (isSoleFounder() && clock.getAsLong() - probationEndNanos < 0) {
+            boots.revokeFounding(peer, objection);
         }
+    }
+
+    /**
+     * Whether this process has founded a cluster of one, which has not grown. A restored or forced
+     * member has not: it starts with a log.
+     */
+    public boolean isSoleFounder() {
+        return foundedAlone && isAlone();
     }
 
     /** The peer reports that the cluster has removed this member. */
@@ -219,6 +240,36 @@ public final class FoundingGuard {
                 || (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0);
     }
 
+    /**
+     * Takes an accepted hello, and returns the next value of {@link BootState#newCluster}. It is
+     * written with the peer's boot, and so is durable before the first election.
+     */
+    boolean observeHello(ServerId peer, BootClaim claim, BootState state) {
+        if (!begun || !boots.isBlank()) {
+            return state.newCluster();
+        }
+        return (state.newCluster() || state.peers().isEmpty())
+                && (claim.emptyLog() || state.peers().containsKey(peer))
+                && members.isVoter(self)
+                && !versionHeld;
+    }
+
+    /**
+     * A member holds the initial cluster version, so an absent founder may run an older release.
+     * The Raft thread calls it, and waits for the disk only the first time.
+     */
+    public void onVersionHeld() {
+        if (!versionHeld) {
+            versionHeld = true;
+            boots.endNewCluster();
+        }
+    }
+
+    /** Whether this member saw its cluster founded, and no member hold the initial version. */
+    public boolean isNewCluster() {
+        return boots.isNewCluster();
+    }
+
     /** The founders that this member has asked, and that do not run as members of its cluster. */
     public SortedSet<ServerId> absentFounders() {
         SortedSet<ServerId> absent = new TreeSet<>(contacts.keySet());
@@ -230,7 +281,8 @@ public final class FoundingGuard {
     public @Nullable String describe() {
         SortedMap<ServerId, Objection> objections = boots.objections();
         if (boots.isRefused() && !objections.isEmpty()) {
-            return RefusalAdvice.foundedAgain(self, objections.firstKey());
+            Map.Entry<ServerId, Objection> first = objections.firstEntry();
+            return RefusalAdvice.foundedAgain(self, first.getKey(), first.getValue());
         }
         if (!boots.isBlank()) {
             return null;

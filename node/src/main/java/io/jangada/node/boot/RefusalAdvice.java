@@ -53,12 +53,24 @@ public final class RefusalAdvice {
     }
 
     /** For a sole founder that has started on an empty directory after its cluster had grown. */
-    static String foundedAgain(ServerId self, ServerId peer) {
-        return ("member %s has lost its data: it started alone on an empty directory, but member %s"
-                    + " shows that its cluster exists. It serves no clients. Start it on its"
-                    + " original data directory if that still exists; otherwise stop it, move this"
-                    + " one away, and start it with %s; it then says how to re-admit it. %s")
-                .formatted(self, peer, JOIN, LOST_MAJORITY);
+    static String foundedAgain(ServerId self, ServerId peer, Objection objection) {
+        String cause =
+                switch (objection) {
+                    case RAN_BEFORE ->
+                            ("member %s has lost its data: it started alone on an empty directory,"
+                                            + " but member %s shows that its cluster exists")
+                                    .formatted(self, peer);
+                    case OTHER_CLUSTER ->
+                            ("this member has lost its data or has the wrong settings: it started"
+                                 + " alone on an empty directory, but member %s of a cluster with"
+                                 + " data expects a member at this address")
+                                    .formatted(peer);
+                };
+        return ("%s. It serves no clients. Start it on its original data directory if that still"
+                    + " exists; otherwise stop it, move this one away, and start it with %s; it"
+                    + " then says how to re-admit it. %s. To found a new cluster here instead, stop"
+                    + " the members of the old one, and start this member on an empty directory")
+                .formatted(cause, JOIN, LOST_MAJORITY);
     }
 
     /** For an empty founder that may follow a leader, but not elect a member without data. */

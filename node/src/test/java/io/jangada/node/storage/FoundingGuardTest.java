@@ -120,6 +120,72 @@ class FoundingGuardTest {
     }
 
     @Test
+    void otherClusterStopsOnlyAMemberThatHasJustFoundedAlone() throws IOException {
+        guard.onCalledByOtherCluster(B);
+        start(Members.of(SELF), false); // restored or forced
+        guard.onCalledByOtherCluster(B);
+        start(Members.of(SELF), true);
+        now += 10 * WAIT;
+        guard.onCalledByOtherCluster(B);
+        assertThat(boots.isRefused()).isFalse();
+
+        start(Members.of(SELF), true);
+        guard.onCalledByOtherCluster(B);
+        start(Members.of(SELF), false);
+        assertThat(guard.describe()).contains("expects a member at this address");
+    }
+
+    private void acceptHello(ServerId peer, boolean emptyLog) throws IOException {
+        BootGuard caller = open(new MemoryDisk(), peer);
+        caller.updateStatus(emptyLog, false);
+        var _ = boots.judge(peer, caller.claim(), 0, true);
+    }
+
+    @Test
+    void clusterStaysNewAcrossARestart() throws IOException {
+        acceptHello(A, true);
+        restart();
+        acceptHello(A, false);
+        start(FOUNDERS, false);
+        assertThat(guard.isNewCluster()).isTrue();
+        assertThat(guard.allows(HEARTBEAT)).isTrue();
+        guard.onUnreachable(B, 0);
+        assertThat(guard.absentFounders()).isEmpty();
+        giveUpB();
+        assertThat(guard.absentFounders()).containsExactly(B);
+    }
+
+    @Test
+    void clusterIsNotNewToALateFounder() throws IOException {
+        acceptHello(A, true);
+        acceptHello(B, false);
+        acceptHello(A, true);
+        assertThat(guard.isNewCluster()).isFalse();
+    }
+
+    @Test
+    void clusterIsNotNewToAnUpgradedMember() throws IOException {
+        start(FOUNDERS, false);
+        acceptHello(A, true);
+        assertThat(guard.isNewCluster()).isFalse();
+    }
+
+    @Test
+    void holdEndsANewClusterForGood() throws IOException {
+        acceptHello(A, true);
+        guard.onVersionHeld();
+        start(FOUNDERS, false);
+        assertThat(guard.isNewCluster()).isFalse();
+    }
+
+    @Test
+    void holdBeforeTheFirstHelloCounts() throws IOException {
+        guard.onVersionHeld();
+        acceptHello(A, true);
+        assertThat(guard.isNewCluster()).isFalse();
+    }
+
+    @Test
     void objectionAfterTheWaitStillCounts() {
         giveUpB();
         guard.onRemoved(B);

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Members;
@@ -19,9 +20,7 @@ import java.util.function.Supplier;
  * old release. When all advertisements allow the version, the leader therefore starts an attempt,
  * and proposes only if every member answers a heartbeat that was sent during that attempt.
  *
- * <p>A new cluster does not wait for founders that do not run. A member takes its cluster for new
- * from the election of a candidate with an empty log, until it restarts or sees a member hold the
- * version.
+ * <p>A new cluster does not wait for founders that do not run.
  */
 final class ClusterVersionRaiser {
     private final ServerId self;
@@ -34,7 +33,6 @@ final class ClusterVersionRaiser {
     /** The members that have answered a heartbeat of the current attempt. */
     private final Set<ServerId> confirmed = new TreeSet<>();
 
-    private boolean newCluster;
     private boolean attempting;
     private long attemptStartNanos;
 
@@ -49,7 +47,7 @@ final class ClusterVersionRaiser {
     /**
      * @param attemptNanos how long an attempt lasts before its confirmations are discarded
      * @param startReadRound makes the core send heartbeats with a new round number
-     * @param absentFounders supplies the founders that this member has found absent
+     * @param absentFounders supplies the founders that a new cluster does not wait for
      */
     ClusterVersionRaiser(
             ServerId self,
@@ -76,22 +74,13 @@ final class ClusterVersionRaiser {
         confirmed.remove(peer);
     }
 
-    /** A candidate asks for votes only after a majority has found its log up to date. */
-    private void observeFounding(Message message) {
-        if (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0) {
-            newCluster = true;
-        }
-    }
-
     void onSent(Message message) {
-        observeFounding(message);
         if (message instanceof Message.Heartbeat heartbeat) {
             lastSent = heartbeat;
         }
     }
 
     void onReceived(ServerId from, Message message) {
-        observeFounding(message);
         if (attempting && message instanceof Message.HeartbeatReply reply && isFresh(reply)) {
             confirmed.add(from);
         }
@@ -114,7 +103,7 @@ final class ClusterVersionRaiser {
             return;
         }
         Set<ServerId> required = new TreeSet<>(members.all());
-        if (newCluster && !versions.wasHeld()) {
+        if (state.clusterVersion() == ClusterVersion.INITIAL) {
             required.removeAll(absentFounders.get());
         }
         int version = versions.allowedByAll(required, 0);

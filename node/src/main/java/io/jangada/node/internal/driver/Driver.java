@@ -569,6 +569,9 @@ public final class Driver<R> implements Part {
             }
             case DriverInbox.VersionsAdvertised(var peer, var support) -> {
                 versions.onAdvertised(peer, support, members);
+                if (versions.isInitialVersionHeld(peer)) {
+                    readmission.onVersionHeld();
+                }
                 repairs.onConnected(peer, turnNanos);
                 failureDetector.onConnectionAccepted(peer);
                 progress.reports().onConnectionChanged(peer);

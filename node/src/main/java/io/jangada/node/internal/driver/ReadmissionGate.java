@@ -42,9 +42,22 @@ final class ReadmissionGate {
         return guard != null && guard.isRefused();
     }
 
-    /** The founders that this member has found absent; none without a guard. */
+    /** The founders that this member has found absent; none unless the cluster is new. */
     Set<ServerId> absentFounders() {
-        return guard == null ? Set.of() : guard.founding().absentFounders();
+        return guard != null && guard.founding().isNewCluster()
+                ? guard.founding().absentFounders()
+                : Set.of();
+    }
+
+    /** Records that a member holds the initial cluster version. May wait for the disk, once. */
+    void onVersionHeld() {
+        try {
+            if (guard != null) {
+                guard.founding().onVersionHeld();
+            }
+        } catch (UncheckedIOException ignored) {
+            // The driver finds it in diskFailure, and stops the member.
+        }
     }
 
     /** Whether this member may vote, campaign and lead. */

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.NodeState;
@@ -31,7 +32,6 @@ public final class VersionTracker {
     private final long startupWaitNanos;
     private final SortedMap<ServerId, VersionSupport> advertised = new ConcurrentSkipListMap<>();
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
-    private boolean held;
     private boolean hadLeader;
     private long firstLeaderNanos;
 
@@ -50,13 +50,13 @@ public final class VersionTracker {
         }
         if (!peer.equals(self)) {
             advertised.put(peer, support);
-            held |= support.allowed() <= state.clusterVersion();
         }
     }
 
-    /** Whether a peer has held the cluster version since this member's start. Driver only. */
-    boolean wasHeld() {
-        return held;
+    /** Whether this member or {@code peer} keeps the cluster at its initial version. */
+    boolean isInitialVersionHeld(ServerId peer) {
+        return state.clusterVersion() == ClusterVersion.INITIAL
+                && allowedByAll(Set.of(peer), Integer.MAX_VALUE) == ClusterVersion.INITIAL;
     }
 
     /** The latest advertisement of each of {@code members} that has made one. */

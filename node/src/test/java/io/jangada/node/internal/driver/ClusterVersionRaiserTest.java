@@ -28,12 +28,13 @@ class ClusterVersionRaiserTest {
     private static final long TERM = 4;
     private static final long ATTEMPT_NANOS = 100;
 
+    private Set<ServerId> absent = Set.of();
     private final NodeState state = new NodeState(NEW);
     private final VersionTracker versions =
             new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), state);
     private final ClusterVersionRaiser raiser =
             new ClusterVersionRaiser(
-                    SELF, state, versions, ATTEMPT_NANOS, this::startRound, () -> Set.of(B));
+                    SELF, state, versions, ATTEMPT_NANOS, this::startRound, () -> absent);
     private final List<Payload> proposed = new ArrayList<>();
     private long round = 7;
 
@@ -64,26 +65,16 @@ class ClusterVersionRaiserTest {
 
     @Test
     void newClusterDoesNotWaitForAnAbsentFounder() {
-        raiser.onReceived(A, new Message.RequestVote(1, 0, 0, false));
+        absent = Set.of(B);
         answer(A, TERM, round, 2);
         assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
     }
 
     @Test
-    void lateFounderOfAnExistingClusterWaitsForAnAbsentFounder() {
-        raiser.onSent(new Message.PreVote(1, 0, 0));
-        raiser.onSent(new Message.RequestVote(TERM, 1, 1, false));
-        answer(A, TERM, round, 2);
-        assertThat(proposed).isEmpty();
-    }
-
-    @Test
-    void clusterThatWasFoundedWithAHoldWaitsForAnAbsentFounder() {
+    void peerOfAnOlderReleaseHoldsTheInitialVersion() {
+        assertThat(versions.isInitialVersionHeld(A)).isFalse();
         versions.onAdvertised(A, VersionSupport.UNADVERTISED, MEMBERS);
-        raiser.onSent(new Message.RequestVote(1, 0, 0, false));
-        versions.onAdvertised(A, NEW, MEMBERS);
-        answer(A, TERM, round, 2);
-        assertThat(proposed).isEmpty();
+        assertThat(versions.isInitialVersionHeld(A)).isTrue();
     }
 
     @Test
