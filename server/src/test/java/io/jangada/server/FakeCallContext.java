@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.http.EventLoops;
+import io.jangada.server.memory.CallMemory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import javax.net.ssl.SSLSession;
 
 /** The context of a call that has no connection and never ends. */
 public final class FakeCallContext extends CallContext {
+    private @Nullable CallMemory callMemory;
     private final ScheduledExecutorService loop = EventLoops.connections().next();
 
     @Override
@@ -23,6 +25,16 @@ public final class FakeCallContext extends CallContext {
     @Override
     public Executor blockingExecutor() {
         return task -> Thread.ofPlatform().daemon().start(task);
+    }
+
+    @Override
+    public synchronized CallMemory memory() {
+        if (callMemory == null) {
+            callMemory =
+                    new CallMemory(
+                            TestHttpServer.newAccount().newClient(), eventLoop(), 0, () -> false);
+        }
+        return callMemory;
     }
 
     @Override

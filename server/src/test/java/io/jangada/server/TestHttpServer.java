@@ -9,6 +9,7 @@ import io.jangada.server.http.HttpHandler;
 import io.jangada.server.http.HttpServer;
 import io.jangada.server.http.RequestTarget;
 import io.jangada.server.http.RouteHandler;
+import io.jangada.server.memory.MemoryAccount;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,16 @@ public final class TestHttpServer {
 
     /** Serves {@code service} as gRPC and as JSON. */
     public static HttpServer start(ServerServiceDefinition service, AdmissionController admission) {
+        return start(service, admission, newAccount());
+    }
+
+    /** Returns an account of the default budget's size. */
+    public static MemoryAccount newAccount() {
+        return new MemoryAccount(100 << 20, "raise the budget", System::nanoTime);
+    }
+
+    public static HttpServer start(
+            ServerServiceDefinition service, AdmissionController admission, MemoryAccount account) {
         List<ServerServiceDefinition> services = List.of(service);
         RequestMemoryLimit memory = RequestMemoryLimit.none();
         RouteHandler json = new JsonGateway(services, MESSAGE_BYTES_MAX, memory).withWebSockets();
@@ -36,7 +47,8 @@ public final class TestHttpServer {
                                 Objects.requireNonNull(RequestTarget.parse(exchange.target())));
         return start(
                 new HttpServer.Settings(1000, Integer.MAX_VALUE, Duration.ZERO),
-                new GrpcHandler(services, MESSAGE_BYTES_MAX, memory, admission, fallback));
+                account,
+                new GrpcHandler(services, MESSAGE_BYTES_MAX, admission, fallback));
     }
 
     public static HttpServer start(ServerServiceDefinition service) {
@@ -44,7 +56,12 @@ public final class TestHttpServer {
     }
 
     public static HttpServer start(HttpServer.Settings settings, HttpHandler handler) {
-        HttpServer server = new HttpServer(settings, handler);
+        return start(settings, newAccount(), handler);
+    }
+
+    public static HttpServer start(
+            HttpServer.Settings settings, MemoryAccount account, HttpHandler handler) {
+        HttpServer server = new HttpServer(settings, account, handler);
         try {
             server.listen(
                     new HttpServer.Port(

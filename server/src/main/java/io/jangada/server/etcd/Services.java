@@ -45,6 +45,7 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ public final class Services {
      */
     public static Services of(
             Replica replica,
+            MemoryAccount memory,
             CompactionProgress compactions,
             MemberChangeExecutor reconfiguring,
             BootGuard bootGuard,
@@ -112,7 +114,7 @@ public final class Services {
             BackupSettings backups,
             boolean timed) {
         Guard guard = new Guard(users.auth());
-        RequestExecutor calls = new RequestExecutor(replica, limits, guard);
+        RequestExecutor calls = new RequestExecutor(replica, limits, guard, memory);
         LeaseLimit.track(calls.heapPool(), replica::store);
         watching.memory().drawOn(calls.heapPool());
         LockClaims claims = new LockClaims(replica);
@@ -189,6 +191,10 @@ public final class Services {
 
     public ResponseMemory responseMemory() {
         return executor.responseMemory();
+    }
+
+    public MemoryAccount memory() {
+        return executor.memory();
     }
 
     public HeapPool heapPool() {

@@ -19,6 +19,7 @@ import io.jangada.server.http.HttpHandler;
 import io.jangada.server.http.HttpServer;
 import io.jangada.server.http.RouteHandler;
 import io.jangada.server.http.ServerTlsConfigurer;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
@@ -47,9 +48,12 @@ public final class ClientFrontend implements AutoCloseable {
 
     private final ServerConfig config;
     private final AdmissionController admission;
+    private final MemoryAccount memory;
     private final List<HttpServer> servers = new ArrayList<>();
 
-    private ClientFrontend(ServerConfig config, AdmissionController admission) {
+    private ClientFrontend(
+            ServerConfig config, AdmissionController admission, MemoryAccount memory) {
+        this.memory = memory;
         this.config = config;
         this.admission = admission;
     }
@@ -81,13 +85,12 @@ public final class ClientFrontend implements AutoCloseable {
                 new GrpcHandler(
                         services.forGrpc(),
                         config.receiveBytesMax(),
-                        requestMemory,
                         admission,
                         httpUrls.isEmpty() ? http : new Router(Map.of()));
         admission.monitor(EventLoops.connections());
         ConnectionSteering steering =
                 new ConnectionSteering(services.executor().replica().readiness()::turnsClientsAway);
-        ClientFrontend frontend = new ClientFrontend(config, admission);
+        ClientFrontend frontend = new ClientFrontend(config, admission, services.memory());
         try {
             frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
             frontend.serve("listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
@@ -142,6 +145,7 @@ public final class ClientFrontend implements AutoCloseable {
                                 config.streamsMax(),
                                 config.keepaliveInterval(),
                                 steering),
+                        memory,
                         handler);
         servers.add(server);
         try {

@@ -8,6 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.api.internal.SessionMetadata;
+import io.jangada.server.admission.RequestErrors;
 import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.http.HttpExchange;
@@ -107,6 +108,7 @@ public final class JsonGateway implements RouteHandler {
                         limits);
         RequestBody body = exchange.body();
         body.read(new BodyListener(body, reader));
+        body.setIdle(!method.getMethodDescriptor().getType().serverSendsOneMessage());
         reader.readFrom(body::resume);
     }
 
@@ -190,6 +192,15 @@ public final class JsonGateway implements RouteHandler {
         @Override
         public void onEnd() {
             reader.end();
+        }
+
+        @Override
+        public void onFailed(RequestBody.Failure failure) {
+            reader.abort(
+                    switch (failure) {
+                        case STALLED -> RequestErrors.STALLED;
+                        case QUEUE_FULL -> RequestErrors.NO_MEMORY;
+                    });
         }
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
 import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
@@ -107,6 +108,12 @@ final class JsonRequestReader {
     private void readMore() {
         reading = false;
         drain();
+    }
+
+    void abort(Status status) {
+        finished = true;
+        splitter.discard();
+        call.abort(status);
     }
 
     void end() {

@@ -15,6 +15,7 @@ import io.jangada.server.etcd.rpc.ClientKind;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.streaming.MessageBatch;
 
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ final class GrpcCall extends ServerCall<Object, Object> {
             HttpExchange exchange,
             ServerMethodDefinition<Object, Object> method,
             AdmissionController.Permit permit,
-            GrpcRequestReader.Limits limits,
+            int messageBytesMax,
             @Nullable Decompressor decompressor) {
         this.exchange = exchange;
         this.context = new ExchangeCallContext(exchange, false);
@@ -73,7 +74,11 @@ final class GrpcCall extends ServerCall<Object, Object> {
         this.permit = permit;
         this.reader =
                 new GrpcRequestReader(
-                        this, exchange, method.getMethodDescriptor(), limits, decompressor);
+                        this,
+                        exchange,
+                        method.getMethodDescriptor(),
+                        messageBytesMax,
+                        decompressor);
         this.writer = new GrpcResponseWriter(exchange);
     }
 
@@ -91,8 +96,13 @@ final class GrpcCall extends ServerCall<Object, Object> {
         starting = false;
     }
 
+    /** The memory account paces large requests, so they are no reason to shed other calls. */
     void onRequestSize(int bytes) {
-        permit.setRequestBytes(bytes);
+        if (bytes > MemoryAccount.SMALL_BYTES_MAX) {
+            permit.release();
+        } else {
+            permit.setRequestBytes(bytes);
+        }
     }
 
     void onRequest(Object request) {
@@ -174,7 +184,7 @@ final class GrpcCall extends ServerCall<Object, Object> {
             // A call counts only until its response starts, so that a slow reader does not block
             // other clients.
             permit.release();
-            reader.releaseMemory();
+            reader.releaseSingleRequest();
             writer.writeHeaders(headers);
         });
     }

@@ -7,7 +7,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.server.admission.AdmissionController;
-import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.http.HttpHandler;
@@ -29,24 +28,22 @@ public final class GrpcHandler implements HttpHandler {
                     EtcdError.TOO_MANY_REQUESTS.exception().getStatus(), new Metadata());
 
     private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
-    private final GrpcRequestReader.Limits limits;
+    private final int messageBytesMax;
     private final AdmissionController admission;
     private final HttpHandler fallback;
 
     /**
      * @param services the services, including their interceptors
      * @param messageBytesMax the size limit for one request
-     * @param memory limits the large requests of all calls together
      * @param fallback serves the requests that are neither gRPC nor for the path of a method
      */
     @SuppressWarnings("unchecked") // A method's marshaller and handler agree on the types.
     public GrpcHandler(
             List<ServerServiceDefinition> services,
             int messageBytesMax,
-            RequestMemoryLimit memory,
             AdmissionController admission,
             HttpHandler fallback) {
-        this.limits = new GrpcRequestReader.Limits(messageBytesMax, memory);
+        this.messageBytesMax = messageBytesMax;
         this.admission = admission;
         this.fallback = fallback;
         for (ServerServiceDefinition service : services) {
@@ -64,7 +61,7 @@ public final class GrpcHandler implements HttpHandler {
         boolean isGrpc = GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE));
         if (method == null && isGrpc && exchange.isHttp2()) {
             String message = "unknown method %.128s".formatted(exchange.target());
-            refuse(exchange, unimplemented(message));
+            respond(exchange, unimplemented(message));
         } else if (method == null) {
             fallback.handle(exchange);
         } else if (!isGrpc) {
@@ -86,13 +83,24 @@ public final class GrpcHandler implements HttpHandler {
         }
     }
 
+    @Override
+    public void refuse(HttpExchange exchange) {
+        if (exchange.isHttp2()
+                && GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE))) {
+            // After this read of the socket, which usually has the end of the request too.
+            exchange.eventLoop().execute(() -> respond(exchange, TOO_MANY_REQUESTS));
+        } else {
+            fallback.refuse(exchange);
+        }
+    }
+
     private void start(HttpExchange exchange, ServerMethodDefinition<Object, Object> method) {
         String encoding = exchange.header(GrpcHeaders.ENCODING);
         Decompressor decompressor = null;
         if (encoding != null && !encoding.isEmpty() && !encoding.equals("identity")) {
             decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (decompressor == null) {
-                refuse(exchange, unknownCompression(encoding));
+                respond(exchange, unknownCompression(encoding));
                 return;
             }
         }
@@ -101,9 +109,9 @@ public final class GrpcHandler implements HttpHandler {
             exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and
             // too many resets would close its connection.
-            exchange.body().skip(() -> refuse(exchange, TOO_MANY_REQUESTS));
+            exchange.body().skip(() -> respond(exchange, TOO_MANY_REQUESTS));
         } else {
-            new GrpcCall(exchange, method, permit, limits, decompressor).start();
+            new GrpcCall(exchange, method, permit, messageBytesMax, decompressor).start();
         }
     }
 
@@ -124,7 +132,7 @@ public final class GrpcHandler implements HttpHandler {
                                         .getAdvertisedMessageEncodings()));
     }
 
-    private static void refuse(HttpExchange exchange, Http2Headers response) {
+    private static void respond(HttpExchange exchange, Http2Headers response) {
         exchange.writeHeaders(response, true);
     }
 }

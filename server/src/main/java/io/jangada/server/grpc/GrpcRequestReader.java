@@ -1,68 +1,68 @@
 package io.jangada.server.grpc;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.UnsafeByteOperations;
+import static io.jangada.server.grpc.RequestParser.internal;
 
 import io.grpc.Decompressor;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.admission.RequestCounter;
-import io.jangada.server.admission.RequestMemoryLimit;
-import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.admission.RequestCost;
+import io.jangada.server.admission.RequestErrors;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.http.RequestBody;
+import io.jangada.server.memory.CallMemory;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.InputStream;
+import java.util.Objects;
 
 /**
- * Reads the requests of one call, and delivers each when the service asks for it. A stream is read
- * no further until then. A single request is read in full, is counted against the memory limit, and
- * waits for its turn. Owned by the call's event loop.
+ * Reads the requests of one call, and delivers each when the service asks for it. A request waits
+ * for memory twice: at its prefix for its length, and when it is complete for its parsed form. A
+ * stream is read no further meanwhile. Owned by the call's event loop.
  */
 final class GrpcRequestReader implements RequestBody.Listener {
-    /**
-     * @param messageBytes the limit for one request, before and after decompression
-     * @param memory the limit for the large requests of all calls together
-     */
-    record Limits(int messageBytes, RequestMemoryLimit memory) {}
+    private enum State {
+        PREFIX,
+        AWAITING_UPLOAD,
+        UPLOADING,
+
+        /** A single request is complete, but the body has not ended. */
+        RECEIVED,
+
+        AWAITING_DEMAND,
+        AWAITING_PARSE,
+        CLOSED
+    }
 
     private final GrpcCall call;
     private final RequestBody body;
-    private final MethodDescriptor.Marshaller<Object> marshaller;
-    private final int messageBytesMax;
-    private final @Nullable Decompressor decompressor;
+    private final CallMemory memory;
     private final MessageDeframer deframer;
-
-    /** Null if the client may send any number of requests. */
-    private final @Nullable RequestCounter singleRequestMemory;
-
-    private @Nullable ByteString singleRequest;
-    private boolean hasTurn;
+    private final RequestParser parser;
+    private final boolean singleRequest;
+    private State state = State.PREFIX;
+    private int length;
+    private MessageDeframer.@Nullable Message received;
     private long demand;
 
+    /**
+     * @param messageBytesMax the limit for one request, before and after decompression
+     */
     GrpcRequestReader(
             GrpcCall call,
             HttpExchange exchange,
             MethodDescriptor<Object, Object> method,
-            Limits limits,
+            int messageBytesMax,
             @Nullable Decompressor decompressor) {
         this.call = call;
         this.body = exchange.body();
-        this.marshaller = method.getRequestMarshaller();
-        this.messageBytesMax = limits.messageBytes();
-        this.decompressor = decompressor;
+        this.memory = exchange.memory();
         this.deframer = new MessageDeframer(messageBytesMax);
-        this.singleRequestMemory =
-                method.getType().clientSendsOneMessage()
-                        ? new RequestCounter(limits.memory(), exchange.eventLoop())
-                        : null;
+        long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
+        this.parser = new RequestParser(method, decompressor, messageBytesMax, elementsMax);
+        this.singleRequest = method.getType().clientSendsOneMessage();
+        body.setIdle(!singleRequest);
     }
 
     /** Allows further requests, which {@link #resume} then delivers. */
@@ -71,49 +71,62 @@ final class GrpcRequestReader implements RequestBody.Listener {
     }
 
     void resume() {
-        if (singleRequestMemory == null) {
+        if (state == State.PREFIX) {
             body.resume();
-        } else {
-            deliverSingleRequest();
+        } else if (state == State.AWAITING_DEMAND && demand > 0) {
+            reserveParsed();
         }
     }
 
     @Override
     public void onData(ByteBuf data) {
         try {
-            if (singleRequestMemory != null) {
-                readSingleRequest(data, singleRequestMemory);
-            } else if (demand == 0) {
-                body.pause();
-            } else {
-                readStream(data);
+            switch (state) {
+                case PREFIX -> readPrefix(data);
+                case UPLOADING -> readMessage(data);
+                default ->
+                        throw internal(
+                                "the client sent a second request to a method that takes one");
             }
         } catch (StatusRuntimeException invalid) {
             call.abort(invalid.getStatus());
         }
     }
 
-    private void readStream(ByteBuf data) {
-        MessageDeframer.Message message = deframer.read(data);
-        if (message != null) {
-            demand--;
-            call.onRequest(parse(decompress(message)));
+    private void readPrefix(ByteBuf data) {
+        if (!singleRequest && demand == 0) {
+            body.pause();
+            return;
+        }
+        body.setIdle(false);
+        length = deframer.readLength(data);
+        if (length < 0) {
+            return;
+        }
+        call.onRequestSize(length);
+        if (memory.reserveUpload(length, this::onWaitEnded)) {
+            startUpload();
+            readMessage(data);
+        } else {
+            state = State.AWAITING_UPLOAD;
+            body.pause();
         }
     }
 
-    private void readSingleRequest(ByteBuf data, RequestCounter memory) {
-        if (singleRequest != null) {
-            throw internal("the client sent a second request to a method that takes one");
+    private void startUpload() {
+        state = State.UPLOADING;
+        // A stream would keep the wider window for its later requests.
+        if (singleRequest) {
+            body.expect(length);
         }
-        int readable = data.readableBytes();
-        MessageDeframer.Message message = deframer.read(data);
-        int bytes = readable - data.readableBytes();
-        if (message != null) {
-            singleRequest = decompress(message);
-            bytes += Math.max(0, singleRequest.size() - message.bytes().size());
-        }
-        if (!memory.tryAdd(bytes)) {
-            throw EtcdError.TOO_MANY_REQUESTS.exception();
+    }
+
+    private void readMessage(ByteBuf data) {
+        received = deframer.read(data);
+        if (received != null && singleRequest) {
+            state = State.RECEIVED;
+        } else if (received != null) {
+            reserveParsed();
         }
     }
 
@@ -121,97 +134,85 @@ final class GrpcRequestReader implements RequestBody.Listener {
     public void onEnd() {
         if (deframer.isInsideMessage()) {
             call.abort(internal("the request ended in the middle of a message").getStatus());
-        } else if (singleRequestMemory == null || singleRequest == null) {
+        } else if (state == State.RECEIVED) {
+            state = State.AWAITING_DEMAND;
+            resume();
+        } else {
             call.onHalfClose();
-        } else {
-            call.onRequestSize(singleRequest.size());
-            singleRequestMemory.awaitTurn(this::onWaitEnded);
         }
     }
 
-    /** An incomplete call counts as in flight, so a client that has died must not keep it. */
-    @Override
-    public void onStalled() {
-        if (singleRequestMemory != null) {
-            call.abort(
-                    Status.DEADLINE_EXCEEDED.withDescription(
-                            "the client has stopped sending its request"));
-        }
-    }
-
-    private void onWaitEnded(boolean granted) {
-        if (granted) {
-            hasTurn = true;
-            deliverSingleRequest();
-        } else {
-            call.abort(EtcdError.TOO_MANY_REQUESTS.exception().getStatus());
-        }
-    }
-
-    private void deliverSingleRequest() {
-        ByteString bytes = singleRequest;
-        if (bytes == null || !hasTurn || demand == 0) {
-            return;
-        }
-        singleRequest = null;
+    private void reserveParsed() {
+        state = State.AWAITING_PARSE;
         try {
-            call.onRequest(parse(bytes));
-            call.onHalfClose();
+            long bytes = parser.measure(Objects.requireNonNull(received));
+            if (memory.reserveRequest(bytes, this::onWaitEnded)) {
+                deliver();
+            } else {
+                body.pause();
+            }
         } catch (StatusRuntimeException invalid) {
             call.abort(invalid.getStatus());
         }
     }
 
-    private ByteString decompress(MessageDeframer.Message message) {
-        if (!message.compressed()) {
-            return message.bytes();
+    private void onWaitEnded(boolean granted) {
+        if (!granted) {
+            call.abort(RequestErrors.NO_MEMORY);
+        } else if (state == State.AWAITING_UPLOAD) {
+            startUpload();
+        } else if (state == State.AWAITING_PARSE) {
+            deliver();
         }
-        if (decompressor == null) {
-            throw internal("grpc: compressed flag set with identity or empty encoding");
+        body.resume();
+    }
+
+    private void deliver() {
+        Object request;
+        try {
+            request = parser.parse(Objects.requireNonNull(received));
+        } catch (StatusRuntimeException invalid) {
+            call.abort(invalid.getStatus());
+            return;
         }
-        try (InputStream plain = decompressor.decompress(message.bytes().newInput())) {
-            byte[] bytes = plain.readNBytes(messageBytesMax);
-            if (plain.read() >= 0) {
-                throw Status.RESOURCE_EXHAUSTED
-                        .withDescription(
-                                "grpc: received message after decompression larger than max "
-                                        + messageBytesMax)
-                        .asRuntimeException();
-            }
-            return UnsafeByteOperations.unsafeWrap(bytes);
-        } catch (IOException corrupt) {
-            throw internal("grpc: failed to decompress the received message");
+        received = null;
+        memory.releaseUpload();
+        demand--;
+        if (singleRequest) {
+            state = State.CLOSED;
+            call.onRequest(request);
+            call.onHalfClose();
+        } else {
+            state = State.PREFIX;
+            body.setIdle(true);
+            call.onRequest(request);
+            memory.releaseRequest(); // The service reserves what it keeps.
         }
     }
 
-    private Object parse(ByteString bytes) {
-        if (marshaller instanceof MethodDescriptor.PrototypeMarshaller<?> protobuf
-                && protobuf.getMessagePrototype() instanceof MessageLite prototype) {
-            try {
-                return prototype.getParserForType().parseFrom(bytes);
-            } catch (InvalidProtocolBufferException malformed) {
-                throw internal("Invalid protobuf byte sequence");
-            }
-        }
-        return marshaller.parse(bytes.newInput());
+    @Override
+    public void onFailed(RequestBody.Failure failure) {
+        call.abort(
+                switch (failure) {
+                    case STALLED -> RequestErrors.STALLED;
+                    case QUEUE_FULL -> RequestErrors.NO_MEMORY;
+                });
     }
 
-    private static StatusRuntimeException internal(String description) {
-        return Status.INTERNAL.withDescription(description).asRuntimeException();
-    }
-
-    /** Stops counting the single request: the service has responded to it. */
-    void releaseMemory() {
-        if (singleRequestMemory != null) {
-            singleRequestMemory.release();
+    /** Stops counting a single request that was delivered: the service has responded to it. */
+    void releaseSingleRequest() {
+        if (state == State.CLOSED) {
+            memory.releaseRequest();
         }
     }
 
     /** Drops the requests that were not delivered, and ignores all later ones. */
     void close() {
-        singleRequest = null;
+        state = State.CLOSED;
+        received = null;
         deframer.reset();
-        releaseMemory();
+        memory.releaseUpload();
+        memory.releaseRequest();
         body.discard();
     }
 }

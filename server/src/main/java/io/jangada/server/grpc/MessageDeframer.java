@@ -44,24 +44,31 @@ final class MessageDeframer {
      * @throws StatusRuntimeException if the message is too large or has an unknown flag
      */
     @Nullable Message read(ByteBuf data) {
-        while (prefixBytes < PREFIX_BYTES) {
-            if (!data.isReadable()) {
-                return null;
-            }
-            prefix = prefix << Byte.SIZE | data.readUnsignedByte();
-            prefixBytes++;
+        int length = readLength(data);
+        if (length < 0) {
+            return null;
         }
-        long flag = prefix >>> Integer.SIZE;
-        int length = checkPrefix(flag, prefix & 0xffff_ffffL);
         while (fullChunks.size() < length) {
             if (!data.isReadable()) {
                 return null;
             }
             readChunk(data, length);
         }
-        Message message = new Message(fullChunks, flag == 1);
+        Message message = new Message(fullChunks, prefix >>> Integer.SIZE == 1);
         reset();
         return message;
+    }
+
+    /** Like {@link #read}, up to the end of the prefix. Returns the message's length, or -1. */
+    int readLength(ByteBuf data) {
+        while (prefixBytes < PREFIX_BYTES) {
+            if (!data.isReadable()) {
+                return -1;
+            }
+            prefix = prefix << Byte.SIZE | data.readUnsignedByte();
+            prefixBytes++;
+        }
+        return checkPrefix(prefix >>> Integer.SIZE, prefix & 0xffff_ffffL);
     }
 
     private int checkPrefix(long flag, long length) {

@@ -1,5 +1,6 @@
 package io.jangada.server.http;
 
+import io.jangada.server.memory.ClientMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,6 +31,8 @@ final class ClientConnection {
     final HttpHandler handler;
     final Executor blockingExecutor;
     final InetAddress address;
+    final ClientMemory memory;
+    final StallMonitor stalls;
 
     /** Set before the first request. Other threads also read it. */
     volatile @Nullable SslHandler tls;
@@ -37,7 +40,10 @@ final class ClientConnection {
     private final Runnable flush = this::flush;
     private boolean flushScheduled;
 
-    ClientConnection(Channel channel, HttpHandler handler, Executor blockingExecutor) {
+    ClientConnection(
+            Channel channel, HttpHandler handler, Executor blockingExecutor, ClientMemory memory) {
+        this.memory = memory;
+        this.stalls = new StallMonitor(channel.eventLoop());
         this.channel = channel;
         this.handler = handler;
         this.blockingExecutor = blockingExecutor;

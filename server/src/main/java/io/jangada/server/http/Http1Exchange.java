@@ -147,6 +147,12 @@ final class Http1Exchange extends HttpExchange {
         closeConnection();
     }
 
+    /** The rest of the body has to be read even after the response, to find the next request. */
+    @Override
+    boolean canReceive() {
+        return connection.channel.isActive();
+    }
+
     @Override
     void onBacklogRead(int bytes) {
         http1.advance();

@@ -89,6 +89,24 @@ final class Http2Exchange extends HttpExchange {
     }
 
     @Override
+    boolean canReceive() {
+        return !hasEnded();
+    }
+
+    @Override
+    void widenWindow(int bytes) {
+        if (bytes < Http2Handler.STREAM_WINDOW_BYTES || body.isComplete() || hasEnded()) {
+            return;
+        }
+        try {
+            http2.decoder().flowController().incrementWindowSize(stream, bytes);
+            connection.scheduleFlush();
+        } catch (Http2Exception overflow) {
+            http2.onError(context, false, overflow);
+        }
+    }
+
+    @Override
     void onBacklogRead(int bytes) {
         try {
             if (http2.decoder().flowController().consumeBytes(stream, bytes)) {

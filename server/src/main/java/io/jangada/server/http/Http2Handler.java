@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -23,8 +24,6 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -34,10 +33,11 @@ import java.util.concurrent.TimeUnit;
  * compression and flow control are Netty's. Owned by the connection's event loop.
  */
 final class Http2Handler extends Http2ConnectionHandler {
-    private static final int STREAM_WINDOW_BYTES = 1 << 20;
+    /** What a request may send before its memory is reserved. grpc-go starts with the same. */
+    static final int STREAM_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
-    /** Larger than a stream's, so that one paused request does not stop the others. */
-    private static final int CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES + (64 << 10);
+    /** Refilled as the bytes arrive, so that waiting streams never stop the others. */
+    private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
 
     /**
      * The limit on stream resets per window. A client cancels every call that times out, and
@@ -48,9 +48,6 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     private static final int RESETS_WINDOW_SECONDS = 10;
 
-    /** An incomplete request is stalled if nothing of it arrives between two checks. */
-    static final long STALL_CHECK_SECONDS = 15;
-
     /** How long a dismissed client has to notice. It is generous, because no shutdown waits. */
     private static final long DISMISS_MILLIS = 2000;
 
@@ -59,7 +56,6 @@ final class Http2Handler extends Http2ConnectionHandler {
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionSteering steering;
-    private @Nullable Future<?> stallCheck;
 
     private Http2Handler(
             Http2ConnectionDecoder decoder,
@@ -152,43 +148,6 @@ final class Http2Handler extends Http2ConnectionHandler {
         client.scheduleFlush();
     }
 
-    private void scheduleStallCheck(ChannelHandlerContext context) {
-        if (stallCheck == null) {
-            stallCheck =
-                    context.executor()
-                            .schedule(
-                                    () -> checkStalls(context),
-                                    STALL_CHECK_SECONDS,
-                                    TimeUnit.SECONDS);
-        }
-    }
-
-    private void checkStalls(ChannelHandlerContext context) {
-        stallCheck = null;
-        try {
-            Http2Stream _ =
-                    connection()
-                            .forEachActiveStream(stream -> {
-                                if (stream.getProperty(exchangeKey)
-                                                instanceof Http2Exchange exchange
-                                        && exchange.body.checkProgress()) {
-                                    scheduleStallCheck(context);
-                                }
-                                return true;
-                            });
-        } catch (Http2Exception failed) {
-            onError(context, false, failed);
-        }
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext context) throws Exception {
-        if (stallCheck != null) {
-            stallCheck.cancel(false);
-        }
-        super.channelInactive(context);
-    }
-
     /** Frames that were in flight when their stream closed are normal, and need no reset. */
     @Override
     protected void onStreamError(
@@ -221,7 +180,6 @@ final class Http2Handler extends Http2ConnectionHandler {
                 exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
                 stream.setProperty(exchangeKey, exchange);
                 exchange.start();
-                scheduleStallCheck(context);
             }
             if (endOfStream) {
                 exchange.body.receiveEnd();
@@ -272,6 +230,12 @@ final class Http2Handler extends Http2ConnectionHandler {
                     .flowController(
                             new DefaultHttp2RemoteFlowController(
                                     streams, new UniformStreamByteDistributor(streams)));
+            streams.local()
+                    .flowController(
+                            new DefaultHttp2LocalFlowController(
+                                    streams,
+                                    DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
+                                    /* autoRefillConnectionWindow= */ true));
             return connection(streams)
                     .initialSettings(
                             new Http2Settings()

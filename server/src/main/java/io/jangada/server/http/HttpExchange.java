@@ -1,5 +1,6 @@
 package io.jangada.server.http;
 
+import io.jangada.server.memory.CallMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,8 +32,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     public static final String TEXT = "text/plain; charset=utf-8";
     public static final String JSON = "application/json";
 
+    private static final int HEADER_ENTRY_BYTES = 96;
+
     final ClientConnection connection;
-    final RequestBody body = new RequestBody(this);
+    final RequestBody body;
+    private final CallMemory memory;
 
     private final Http2Headers headers;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
@@ -44,6 +49,34 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     HttpExchange(ClientConnection connection, Http2Headers headers) {
         this.connection = connection;
         this.headers = headers;
+        this.memory =
+                new CallMemory(
+                        connection.memory,
+                        connection.channel.eventLoop(),
+                        heapBytesOf(headers),
+                        () -> VitalRoutes.contains(target()));
+        this.body = new RequestBody(this);
+    }
+
+    /** A header is kept as it has arrived, and again as gRPC's metadata. */
+    private static long heapBytesOf(Http2Headers headers) {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes +=
+                    HEADER_ENTRY_BYTES
+                            + 2L * (header.getKey().length() + header.getValue().length());
+        }
+        return bytes;
+    }
+
+    /** Returns the owner of all that this request and its response hold in the account. */
+    public final CallMemory memory() {
+        return memory;
+    }
+
+    /** Returns a transfer that is not running yet. Its owner must stop it. */
+    public final Transfer newTransfer(Runnable onStalled) {
+        return new Transfer(connection.stalls, memory, () -> runGuarded(onStalled));
     }
 
     /** Returns the request's headers, whose names are in lower case. */
@@ -246,9 +279,21 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
      */
     abstract void onBacklogRead(int bytes);
 
+    /** Returns whether more of the body can still arrive. */
+    abstract boolean canReceive();
+
+    /** See {@link RequestBody#expect}. */
+    void widenWindow(int bytes) {}
+
     final void start() {
+        body.updateTransfer();
         try {
-            connection.handler.handle(this);
+            if (memory.tryAdmit()) {
+                connection.handler.handle(this);
+            } else {
+                markShed();
+                connection.handler.refuse(this);
+            }
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
@@ -258,6 +303,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         responseClosed = true;
         body.discard();
         ended.complete(null);
+        body.updateTransfer();
+        memory.close();
     }
 
     private void runGuarded(Runnable task) {

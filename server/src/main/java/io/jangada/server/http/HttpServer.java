@@ -1,6 +1,7 @@
 package io.jangada.server.http;
 
 import io.jangada.server.admission.AcceptThrottle;
+import io.jangada.server.memory.MemoryAccount;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -72,6 +73,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private final Settings settings;
+    private final MemoryAccount memory;
     private final HttpHandler handler;
     private final Executor blockingExecutor = newBlockingExecutor();
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
@@ -80,7 +82,8 @@ public final class HttpServer implements AutoCloseable {
     private final AtomicLong nextLimitWarningNanos = new AtomicLong(System.nanoTime());
     private volatile boolean draining;
 
-    public HttpServer(Settings settings, HttpHandler handler) {
+    public HttpServer(Settings settings, MemoryAccount memory, HttpHandler handler) {
+        this.memory = memory;
         this.settings = settings;
         this.handler = handler;
     }
@@ -142,7 +145,8 @@ public final class HttpServer implements AutoCloseable {
         if (connection instanceof SocketChannel tcp) {
             tcp.config().setKeepAlive(true);
         }
-        ClientConnection client = new ClientConnection(connection, handler, blockingExecutor);
+        ClientConnection client =
+                new ClientConnection(connection, handler, blockingExecutor, memory.newClient());
         connection
                 .pipeline()
                 .addLast(new ProtocolDetector(client, settings, port.plaintext(), port.tls()))

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes a request's body to its reader, with backpressure. While the reader is paused, the bytes
  * that still arrive wait here, and the client is allowed no more than its flow-control window or
- * one read of the socket. Owned by the connection's event loop.
+ * one read of the socket. While it is not paused, the client has to make progress. Owned by the
+ * connection's event loop.
  */
 public final class RequestBody {
     /** The reader of a body. */
@@ -21,8 +22,17 @@ public final class RequestBody {
 
         void onEnd();
 
-        /** Called, over HTTP/2 only, when the client has sent nothing of the body for a while. */
-        default void onStalled() {}
+        /** The rest of the body is discarded, and the reader has to respond with an error. */
+        void onFailed(Failure failure);
+    }
+
+    /** Why a body is not read to its end. */
+    public enum Failure {
+        /** The client has stopped sending; see {@link Transfer}. */
+        STALLED,
+
+        /** The member has no room for what has arrived during a pause. */
+        QUEUE_FULL
     }
 
     private record Skipping(Runnable then) implements Listener {
@@ -35,11 +45,17 @@ public final class RequestBody {
         public void onEnd() {
             then.run();
         }
+
+        @Override
+        public void onFailed(Failure failure) {
+            then.run();
+        }
     }
 
     private static final Listener DISCARD = new Skipping(() -> {});
 
     private final HttpExchange exchange;
+    private final Transfer transfer;
     private Listener listener = DISCARD;
 
     /** A copy on the heap: a slice of the socket's buffer would keep all of that buffer. */
@@ -48,10 +64,11 @@ public final class RequestBody {
     private boolean paused;
     private boolean delivering;
     private boolean complete;
-    private boolean progressed = true;
+    private boolean idle;
 
     RequestBody(HttpExchange exchange) {
         this.exchange = exchange;
+        this.transfer = exchange.newTransfer(this::onStalled);
     }
 
     /** Sets the reader. A handler must do so before it returns. */
@@ -66,11 +83,24 @@ public final class RequestBody {
 
     public void pause() {
         paused = true;
+        updateTransfer();
+    }
+
+    /** Sets whether the client may be silent, as it may between the requests of a stream. */
+    public void setIdle(boolean mayBeSilent) {
+        idle = mayBeSilent;
+        updateTransfer();
+    }
+
+    /** Lets the client send the rest of the body at once: the reader has reserved its length. */
+    public void expect(int bytes) {
+        exchange.widenWindow(bytes);
     }
 
     /** Continues to deliver the body, possibly before this method returns. */
     public void resume() {
         paused = false;
+        updateTransfer();
         if (delivering) {
             return;
         }
@@ -79,6 +109,9 @@ public final class RequestBody {
             int before = waiting.readableBytes();
             deliver(waiting);
             backlog = waiting.isReadable() ? waiting.discardSomeReadBytes() : null;
+            if (backlog == null) {
+                boolean _ = exchange.memory().tryReserveBacklog(0);
+            }
             exchange.onBacklogRead(before - waiting.readableBytes());
         }
         deliverEnd();
@@ -87,34 +120,65 @@ public final class RequestBody {
     /** Ignores the rest of the body. */
     public void discard() {
         listener = DISCARD;
+        idle = false;
         resume();
     }
 
     /** Returns how many of the bytes have to wait. */
     int receive(ByteBuf data) {
-        progressed |= data.isReadable();
+        transfer.advance(data.readableBytes());
         if (backlog == null) {
             deliver(data);
         }
         int waiting = data.readableBytes();
-        if (waiting > 0) {
-            backlog = (backlog == null ? Unpooled.buffer(waiting) : backlog).writeBytes(data);
+        if (waiting > 0 && !tryKeep(data)) {
+            fail(Failure.QUEUE_FULL);
+            return 0;
         }
         return waiting;
     }
 
+    private boolean tryKeep(ByteBuf data) {
+        ByteBuf kept = backlog == null ? Unpooled.buffer(0) : backlog;
+        if (kept.writableBytes() < data.readableBytes()) {
+            int needed = kept.discardReadBytes().readableBytes() + data.readableBytes();
+            // Some room to spare, so that a body that arrives byte by byte is not copied for each.
+            int capacity = Math.max(needed, kept.readableBytes() / 4 * 5);
+            if (!exchange.memory().tryReserveBacklog(capacity)) {
+                return false;
+            }
+            kept.capacity(capacity);
+        }
+        backlog = kept.writeBytes(data);
+        return true;
+    }
+
     void receiveEnd() {
         complete = true;
+        updateTransfer();
         deliverEnd();
     }
 
-    /** Reports a stall if nothing has arrived since the last check. Returns false if complete. */
-    boolean checkProgress() {
-        if (!complete && !progressed) {
-            listener.onStalled();
+    void updateTransfer() {
+        if (complete || paused || idle || !exchange.canReceive()) {
+            transfer.stop();
+        } else {
+            transfer.start();
         }
-        progressed = false;
-        return !complete;
+    }
+
+    private void onStalled() {
+        if (listener.equals(DISCARD)) {
+            exchange.sendReset();
+        } else {
+            fail(Failure.STALLED);
+        }
+    }
+
+    private void fail(Failure failure) {
+        Listener last = listener;
+        discard();
+        last.onFailed(failure);
     }
 
     /** Returns whether the client has sent all of the request. */

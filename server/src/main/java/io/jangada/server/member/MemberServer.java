@@ -55,12 +55,14 @@ import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.frontend.ClientFrontend;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
 import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.monitor.MemberMetrics;
+import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
 import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.transport.GrpcTransport;
@@ -178,6 +180,7 @@ public final class MemberServer implements AutoCloseable {
     private static MemberServer start(
             ServerConfig config, Stop stop, StoreDirectory store, DataDirectory data)
             throws StartupException {
+        MemoryAccount memory = MemoryAccount.of(MemoryBudget.current());
         MemberAttributes attributes = new MemberAttributes(data.bootstrap().names());
         DurableDatabase database = store.database();
         GrpcTransport transport = PeerTransports.create(config, data);
@@ -268,6 +271,7 @@ public final class MemberServer implements AutoCloseable {
             ClientSide clients =
                     clientSide(
                             config,
+                            memory,
                             replica,
                             reconfiguring,
                             data.bootGuard(),
@@ -438,6 +442,7 @@ public final class MemberServer implements AutoCloseable {
 
     private static ClientSide clientSide(
             ServerConfig config,
+            MemoryAccount memory,
             Replica replica,
             MemberChangeExecutor reconfiguring,
             BootGuard bootGuard,
@@ -456,6 +461,7 @@ public final class MemberServer implements AutoCloseable {
         Services services =
                 Services.of(
                         replica,
+                        memory,
                         machine.compactionProgress(),
                         reconfiguring,
                         bootGuard,
@@ -486,6 +492,7 @@ public final class MemberServer implements AutoCloseable {
                                 store::write,
                                 new CertificateMetrics(config.security())::write,
                                 services.responseMemory()::write,
+                                new MemoryMetrics(memory)::write,
                                 services.callCounter()::write));
         return new ClientSide(
                 services,

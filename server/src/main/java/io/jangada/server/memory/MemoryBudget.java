@@ -148,6 +148,11 @@ public final class MemoryBudget {
         return heapBytes;
     }
 
+    /** The part of the heap that is in the {@link MemoryAccount}. */
+    public long accountBytes() {
+        return heapBytes / 2;
+    }
+
     public HeapSource heapSource() {
         return heapSource;
     }

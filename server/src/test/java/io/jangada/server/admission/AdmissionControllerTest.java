@@ -232,7 +232,7 @@ class AdmissionControllerTest {
     }
 
     private CompletableFuture<String> put() {
-        return put(100_000);
+        return put(30_000);
     }
 
     private CompletableFuture<String> put(int bytes) {

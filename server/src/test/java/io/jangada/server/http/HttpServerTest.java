@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.jangada.server.TestHttpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -48,6 +49,7 @@ final class HttpServerTest {
     private final HttpServer server =
             new HttpServer(
                     new HttpServer.Settings(2, 100, Duration.ofSeconds(KEEPALIVE_SECONDS)),
+                    TestHttpServer.newAccount(),
                     exchange -> {
                         exchanges.add(exchange);
                         handler.handle(exchange);
@@ -339,37 +341,6 @@ final class HttpServerTest {
         send(client, http2Get(1) + http2Get(3) + http2Get(5));
         advance(client, ReadGate.PAUSE_MILLIS);
         assertThat(client.config().isAutoRead()).isFalse();
-    }
-
-    @Test
-    void reportsABodyOfWhichNothingArrivesBetweenTwoChecks() {
-        AtomicInteger stalls = new AtomicInteger();
-        handler =
-                exchange ->
-                        exchange.body()
-                                .read(
-                                        new RequestBody.Listener() {
-                                            @Override
-                                            public void onData(ByteBuf data) {
-                                                data.skipBytes(data.readableBytes());
-                                            }
-
-                                            @Override
-                                            public void onEnd() {}
-
-                                            @Override
-                                            public void onStalled() {
-                                                stalls.incrementAndGet();
-                                            }
-                                        });
-        EmbeddedChannel client = connect(null);
-        send(client, PREFACE + http2Get(1) + frame(HEADERS, 4, 3, "\u0083\u0086\u0084"));
-        advance(client, Http2Handler.STALL_CHECK_SECONDS * 1000);
-        send(client, frame(0, 0, 3, "x"));
-        advance(client, Http2Handler.STALL_CHECK_SECONDS * 1000);
-        assertThat(stalls).hasValue(0);
-        advance(client, Http2Handler.STALL_CHECK_SECONDS * 1000);
-        assertThat(stalls).hasValue(1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.server.memory.CallMemory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ public abstract class CallContext {
      * Returns the executor for work that takes too long for the event loop, such as range scans.
      */
     public abstract Executor blockingExecutor();
+
+    /** Returns the owner of the call's memory, whose listeners run outside this context. */
+    public abstract CallMemory memory();
 
     /** Returns the client's address. */
     public abstract InetAddress clientAddress();

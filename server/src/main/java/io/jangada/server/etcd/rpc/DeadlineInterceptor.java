@@ -42,6 +42,7 @@ public final class DeadlineInterceptor implements ServerInterceptor {
             call.close(nanos == 0 ? EXCEEDED : malformed(metadata), new Metadata());
             return new ServerCall.Listener<>() {};
         }
+        CallContext.current().memory().setTimeout(nanos);
         AbortableCall<Q, A> abortable =
                 new AbortableCall<>(new DeadlineCall<>(call, System.nanoTime() + nanos));
         Future<?> timer =

@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
 import io.jangada.server.http.HttpExchange;
+import io.jangada.server.memory.CallMemory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public final class ExchangeCallContext extends CallContext {
     @Override
     public Executor blockingExecutor() {
         return task -> exchange.blockingExecutor().execute(() -> runInContext(task));
+    }
+
+    @Override
+    public CallMemory memory() {
+        return exchange.memory();
     }
 
     @Override

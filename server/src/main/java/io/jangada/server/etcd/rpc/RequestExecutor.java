@@ -28,6 +28,7 @@ import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class RequestExecutor {
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
     private final Guard guard;
+    private final MemoryAccount memory;
     private final HeapPool heapPool = new HeapPool(MemoryBudget.current().heapBytes());
     private final ResponseMemory responseMemory =
             ResponseMemory.of(MemoryBudget.current(), heapPool);
@@ -70,7 +72,8 @@ public final class RequestExecutor {
      * @param limits the limits that a request is checked against before it is proposed
      * @param guard checks the caller's permissions before a request is proposed
      */
-    public RequestExecutor(Replica replica, Limits limits, Guard guard) {
+    public RequestExecutor(Replica replica, Limits limits, Guard guard, MemoryAccount memory) {
+        this.memory = memory;
         this.replica = replica;
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
@@ -83,6 +86,10 @@ public final class RequestExecutor {
 
     public ResponseMemory responseMemory() {
         return responseMemory;
+    }
+
+    public MemoryAccount memory() {
+        return memory;
     }
 
     public HeapPool heapPool() {

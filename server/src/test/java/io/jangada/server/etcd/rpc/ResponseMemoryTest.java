@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.server.TestHttpServer;
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.HeapPool;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.streaming.MessageLayout;
@@ -132,6 +134,7 @@ final class ResponseMemoryTest {
     }
 
     private final class Call extends CallContext {
+        private @Nullable CallMemory callMemory;
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         final CompletableFuture<Boolean> wasReset = new CompletableFuture<>();
         final ResponseReservation reservation = memory.newReservation(this);
@@ -164,6 +167,19 @@ final class ResponseMemoryTest {
         @Override
         public Executor blockingExecutor() {
             return loop;
+        }
+
+        @Override
+        public synchronized CallMemory memory() {
+            if (callMemory == null) {
+                callMemory =
+                        new CallMemory(
+                                TestHttpServer.newAccount().newClient(),
+                                eventLoop(),
+                                0,
+                                () -> false);
+            }
+            return callMemory;
         }
 
         @Override

@@ -22,8 +22,10 @@ import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.server.TestHttpServer;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -331,6 +333,8 @@ final class WatchSenderTest {
     }
 
     private final class Call extends CallContext {
+        private @Nullable CallMemory callMemory;
+
         @Override
         public ScheduledExecutorService eventLoop() {
             return loop;
@@ -339,6 +343,19 @@ final class WatchSenderTest {
         @Override
         public Executor blockingExecutor() {
             return loop;
+        }
+
+        @Override
+        public synchronized CallMemory memory() {
+            if (callMemory == null) {
+                callMemory =
+                        new CallMemory(
+                                TestHttpServer.newAccount().newClient(),
+                                eventLoop(),
+                                0,
+                                () -> false);
+            }
+            return callMemory;
         }
 
         @Override

@@ -1,0 +1,75 @@
+package io.jangada.server.http;
+
+import io.jangada.server.memory.CallMemory;
+
+/**
+ * The progress of a request or a response, while it is the client's turn to move it. A transfer
+ * that stalls loses its call. Owned by the connection's event loop.
+ */
+public final class Transfer {
+    /** How long a transfer may move nothing. */
+    public static final int IDLE_SECONDS_MAX = 30;
+
+    /** How long it may take for one step while other calls lack the memory that it holds. */
+    public static final int STEP_SECONDS_MAX = 3;
+
+    /** A step is this fraction of that memory, so a trickle cannot keep it either. */
+    static final int STEPS = 32;
+
+    private final StallMonitor monitor;
+    private final CallMemory memory;
+    private final Runnable onStalled;
+    private boolean running;
+    private int idleSeconds;
+    private int stepSeconds;
+    private long stepBytes;
+
+    Transfer(StallMonitor monitor, CallMemory memory, Runnable onStalled) {
+        this.monitor = monitor;
+        this.memory = memory;
+        this.onStalled = onStalled;
+    }
+
+    /** Starts or continues to wait for the client. Idempotent. */
+    public void start() {
+        if (!running) {
+            running = true;
+            monitor.add(this);
+        }
+    }
+
+    /** Counts bytes that the client has sent or taken. */
+    public void advance(long bytes) {
+        if (bytes > 0) {
+            idleSeconds = 0;
+            stepBytes += bytes;
+        }
+    }
+
+    /** Stops waiting: the transfer is complete, or it is the member's turn. Idempotent. */
+    public void stop() {
+        if (running) {
+            running = false;
+            monitor.remove(this);
+        }
+    }
+
+    /** Seconds are counted, not measured, so that a pause of the member is no client's stall. */
+    void onSecondPassed() {
+        if (stepBytes > memory.bytes() / STEPS) {
+            stepBytes = 0;
+            stepSeconds = 0;
+        }
+        idleSeconds++;
+        stepSeconds++;
+        boolean stalled =
+                idleSeconds > IDLE_SECONDS_MAX
+                        || (stepSeconds > STEP_SECONDS_MAX && memory.isContended());
+        if (running && stalled) {
+            stop();
+            idleSeconds = 0;
+            stepSeconds = 0;
+            onStalled.run();
+        }
+    }
+}

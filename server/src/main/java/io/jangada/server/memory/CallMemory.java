@@ -1,0 +1,239 @@
+package io.jangada.server.memory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The owner of one call's reservations, which closes them all when the call ends. Thread-safe,
+ * except for the methods on admission and on the request, which belong to the call's event loop.
+ */
+public final class CallMemory {
+    /** A request or a response that takes no more than this is covered by its call. */
+    public static final long INCLUDED_BYTES = 2 << 10;
+
+    /** The stream, the call and its interceptors, with a short request or response. */
+    public static final long CALL_BYTES = (2 << 10) + INCLUDED_BYTES;
+
+    /** Receives the end of a wait on the call's event loop, unless the call has ended. */
+    public interface WaitListener {
+        /**
+         * @param granted false if the call's deadline leaves no more time to wait
+         */
+        void onWaitEnded(boolean granted);
+    }
+
+    private final ClientMemory client;
+    private final ScheduledExecutorService eventLoop;
+    private final BooleanSupplier vital;
+    private final long callBytes;
+
+    // Guarded by this.
+    private final List<Reservation> reservations = new ArrayList<>(2);
+    private @Nullable Future<?> waitTimer;
+    private boolean hasDeadline;
+    private long waitEndNanos;
+    private volatile boolean closed;
+
+    // Owned by the event loop.
+    private @Nullable Reservation call;
+    private long streamBytes;
+    private @Nullable Reservation backlog;
+    private @Nullable Reservation upload;
+    private @Nullable Reservation request;
+
+    /**
+     * @param headerBytes the heap of the request's headers
+     * @param vital whether the call may use {@link MemoryKind#RESERVE}
+     */
+    public CallMemory(
+            ClientMemory client,
+            ScheduledExecutorService eventLoop,
+            long headerBytes,
+            BooleanSupplier vital) {
+        this.client = client;
+        this.eventLoop = eventLoop;
+        this.callBytes = CALL_BYTES + headerBytes;
+        this.vital = vital;
+    }
+
+    public ClientMemory client() {
+        return client;
+    }
+
+    /** Returns an empty reservation that lasts as long as the call, so a stream must reuse it. */
+    public synchronized Reservation newReservation(MemoryKind kind) {
+        Reservation reservation = client.newReservation(kind);
+        if (closed) {
+            reservation.close();
+        } else {
+            reservations.add(reservation);
+        }
+        return reservation;
+    }
+
+    /** Reserves the call itself. Returns false if too many calls are in flight. */
+    public boolean tryAdmit() {
+        return tryReserveCall(MemoryKind.CALLS, callBytes);
+    }
+
+    /**
+     * Moves a call that may stay open without progress to {@link MemoryKind#STREAMS}, so that it
+     * holds nothing that others wait for.
+     *
+     * @param extraBytes what the service keeps for the call, including what it keeps of its request
+     */
+    public boolean tryStayOpen(long extraBytes) {
+        boolean reserved = tryReserveCall(MemoryKind.STREAMS, callBytes + extraBytes);
+        if (reserved) {
+            streamBytes = callBytes + extraBytes;
+            releaseRequest();
+        }
+        return reserved;
+    }
+
+    private boolean tryReserveCall(MemoryKind kind, long bytes) {
+        Reservation next = newReservation(kind);
+        if (!next.tryResize(bytes)) {
+            return kind != MemoryKind.RESERVE
+                    && vital.getAsBoolean()
+                    && tryReserveCall(MemoryKind.RESERVE, bytes);
+        }
+        if (call != null) {
+            call.close();
+        }
+        call = next;
+        return true;
+    }
+
+    /**
+     * Reserves what the client has sent while its request waits. Returns false if the queue is
+     * full. A call that stays open uses its own kind first, so that a full queue does not end it.
+     */
+    public boolean tryReserveBacklog(long bytes) {
+        long needed = bytes <= INCLUDED_BYTES ? 0 : bytes;
+        if (needed == 0 && backlog == null) {
+            return true;
+        }
+        if (backlog == null) {
+            backlog = newReservation(MemoryKind.BACKLOG);
+        }
+        boolean inStream = streamBytes > 0 && call != null && call.tryResize(streamBytes + needed);
+        return backlog.tryResize(inStream ? 0 : needed);
+    }
+
+    /**
+     * Reserves a request that is about to arrive, as {@link #resizeOrWait} does. A large one must
+     * be reserved in full, so that it never waits while it is partly read.
+     */
+    public boolean reserveUpload(long bytes, WaitListener listener) {
+        if (bytes <= INCLUDED_BYTES) {
+            releaseUpload();
+            return true;
+        }
+        if (upload == null) {
+            upload = newReservation(MemoryKind.UPLOADS);
+        }
+        return resizeOrWait(upload, bytes, listener);
+    }
+
+    /** Call this when the request is parsed or dropped. */
+    public void releaseUpload() {
+        if (upload != null) {
+            upload.clear();
+        }
+    }
+
+    /** Reserves a request that is about to be parsed, as {@link #resizeOrWait} does. */
+    public boolean reserveRequest(long bytes, WaitListener listener) {
+        if (bytes <= INCLUDED_BYTES) {
+            releaseRequest();
+            return true;
+        }
+        if (request == null) {
+            request = newReservation(MemoryKind.REQUESTS);
+        }
+        return resizeOrWait(request, bytes, listener);
+    }
+
+    /** Call this when the service is done with the request. */
+    public void releaseRequest() {
+        if (request != null) {
+            request.clear();
+        }
+    }
+
+    /**
+     * Ends all waits when three quarters of the call's timeout have passed. Under lasting overload,
+     * every call would otherwise get its turn just too late to finish.
+     */
+    public synchronized void setTimeout(long timeoutNanos) {
+        hasDeadline = true;
+        waitEndNanos = System.nanoTime() + timeoutNanos / 4 * 3;
+    }
+
+    /** Returns true if the size has changed at once. Otherwise {@code listener} is called later. */
+    public boolean resizeOrWait(Reservation reservation, long bytes, WaitListener listener) {
+        if (reservation.resizeOrWait(bytes, () -> endWait(listener, true))) {
+            return true;
+        }
+        limitWait(reservation, listener);
+        return false;
+    }
+
+    private void endWait(WaitListener listener, boolean granted) {
+        eventLoop.execute(() -> {
+            if (!closed) {
+                listener.onWaitEnded(granted);
+            }
+        });
+    }
+
+    private synchronized void limitWait(Reservation reservation, WaitListener listener) {
+        if (!hasDeadline || closed) {
+            return;
+        }
+        reservation.deadlineListener = listener;
+        if (waitTimer == null) {
+            waitTimer =
+                    eventLoop.schedule(
+                            this::giveUp, waitEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void giveUp() {
+        waitTimer = null;
+        for (Reservation reservation : reservations) {
+            WaitListener listener = reservation.deadlineListener;
+            reservation.deadlineListener = null;
+            if (listener != null && reservation.cancelWait()) {
+                endWait(listener, false);
+            }
+        }
+    }
+
+    /** Returns what the call holds, of all kinds. */
+    public synchronized long bytes() {
+        return reservations.stream().mapToLong(Reservation::bytes).sum();
+    }
+
+    /** Returns whether other calls lack memory that this one holds. */
+    public synchronized boolean isContended() {
+        return reservations.stream().anyMatch(Reservation::isContended);
+    }
+
+    /** Releases everything. Only the call's transport may do so. */
+    public synchronized void close() {
+        closed = true;
+        if (waitTimer != null) {
+            waitTimer.cancel(false);
+        }
+        reservations.forEach(Reservation::close);
+        reservations.clear();
+    }
+}

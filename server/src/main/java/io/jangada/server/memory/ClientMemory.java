@@ -1,0 +1,28 @@
+package io.jangada.server.memory;
+
+/**
+ * What one connection, or one part of the member, holds in the account. It is the unit of fairness.
+ * Thread-safe.
+ */
+public final class ClientMemory {
+    private final MemoryAccount account;
+
+    // By the index of the lane. Guarded by the account's lock.
+    final long[] usedBytes;
+    final long[] finishTags;
+
+    ClientMemory(MemoryAccount account, int lanes) {
+        this.account = account;
+        this.usedBytes = new long[lanes];
+        this.finishTags = new long[lanes];
+    }
+
+    public MemoryAccount account() {
+        return account;
+    }
+
+    /** Returns an empty reservation, which the caller must close. */
+    public Reservation newReservation(MemoryKind kind) {
+        return new Reservation(this, account.laneFor(kind, 0));
+    }
+}

@@ -1,0 +1,97 @@
+package io.jangada.server.memory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * The small or the large reservations of one kind, and those that wait to join them. Guarded by the
+ * account's lock.
+ *
+ * <p>The queue is self-clocked fair queueing (Golestani, 1994): clients are served equal numbers of
+ * bytes, however many reservations each has waiting.
+ */
+final class Lane {
+    /**
+     * A waiting reservation.
+     *
+     * @param heldBytes what it already holds in this lane
+     * @param finishTag the lane's virtual time at which it is due
+     */
+    record Waiter(
+            Lane lane,
+            Reservation reservation,
+            long bytes,
+            long heldBytes,
+            long finishTag,
+            long arrival,
+            Runnable onGranted) {}
+
+    final MemoryKind kind;
+    final int index;
+    final boolean large;
+    final long guaranteedBytes;
+    long usedBytes;
+    long contendedUntilNanos;
+
+    private final NavigableSet<Waiter> waiters =
+            new TreeSet<>(
+                    Comparator.comparingLong(Waiter::finishTag).thenComparingLong(Waiter::arrival));
+    private long bytesHeldByWaiters;
+    private long virtualTime;
+    private long arrivals;
+
+    Lane(MemoryKind kind, boolean large, long guaranteedBytes, long nowNanos) {
+        this.kind = kind;
+        this.index = indexOf(kind, large);
+        this.large = large;
+        this.guaranteedBytes = guaranteedBytes;
+        this.contendedUntilNanos = nowNanos;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The index is never stored.
+    static int indexOf(MemoryKind kind, boolean large) {
+        return 2 * kind.ordinal() + (large ? 0 : 1);
+    }
+
+    long borrowedBytes() {
+        return Math.max(0, usedBytes - guaranteedBytes);
+    }
+
+    /** Returns the bytes whose holders do not wait here, and so will release them. */
+    long activeBytes() {
+        return usedBytes - bytesHeldByWaiters;
+    }
+
+    int waiterCount() {
+        return waiters.size();
+    }
+
+    @Nullable Waiter next() {
+        return waiters.isEmpty() ? null : waiters.first();
+    }
+
+    Waiter enqueue(Reservation reservation, long bytes, Runnable onGranted) {
+        long[] tags = reservation.client.finishTags;
+        tags[index] = Math.max(tags[index], virtualTime) + bytes;
+        long held = reservation.bytesIn(this);
+        Waiter waiter =
+                new Waiter(this, reservation, bytes, held, tags[index], arrivals++, onGranted);
+        waiters.add(waiter);
+        bytesHeldByWaiters += held;
+        return waiter;
+    }
+
+    /** A client is not charged for a turn that it did not get. */
+    void dequeue(Waiter waiter, boolean served) {
+        waiters.remove(waiter);
+        bytesHeldByWaiters -= waiter.heldBytes();
+        if (served) {
+            virtualTime = Math.max(virtualTime, waiter.finishTag());
+        } else {
+            waiter.reservation().client.finishTags[index] -= waiter.bytes();
+        }
+    }
+}

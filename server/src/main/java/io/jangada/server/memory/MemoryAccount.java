@@ -1,0 +1,249 @@
+package io.jangada.server.memory;
+
+import io.jangada.server.memory.MemoryKind.Mode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The memory whose amount a member's clients decide. Whatever allocates it holds a {@link
+ * Reservation} first. Thread-safe.
+ *
+ * <p>A kind that calls wait for has two lanes, each with half of its guarantee, so that large
+ * reservations never hold up small ones. A large lane always admits one reservation, so every wait
+ * ends. The size limit of that request or response bounds the overdraft.
+ */
+public final class MemoryAccount {
+    /** A reservation up to this size is small. */
+    public static final long SMALL_BYTES_MAX = 32 << 10;
+
+    /** The last quarter of a small lane's guarantee is for clients that hold no more than this. */
+    static final long LIGHT_CLIENT_BYTES_MAX = 64 << 10;
+
+    /** What a burst leaves of the common share for the kinds that last, since they cannot wait. */
+    private static final int SPARED_PARTS = 8;
+
+    /** For how long a lane counts as contended after it has refused a reservation. */
+    static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final long partBytes;
+    private final long commonBytes;
+    private final String advice;
+    private final LongSupplier nanoClock;
+    private final List<Lane> lanes = new ArrayList<>();
+
+    // Guarded by this.
+    private long borrowedBytes;
+    private int waiterCount;
+
+    /**
+     * @param advice how the operator gets more memory, as the last clause of an error message
+     */
+    public MemoryAccount(long totalBytes, String advice, LongSupplier nanoClock) {
+        this.partBytes = totalBytes / MemoryKind.PARTS;
+        this.advice = advice;
+        this.nanoClock = nanoClock;
+        long common = totalBytes();
+        for (MemoryKind kind : MemoryKind.values()) {
+            long guaranteed = guaranteedBytes(kind);
+            long large = kind.mode == Mode.WAITING ? guaranteed / 2 : 0;
+            lanes.add(new Lane(kind, true, large, nanoClock.getAsLong()));
+            lanes.add(new Lane(kind, false, guaranteed - large, nanoClock.getAsLong()));
+            common -= guaranteed;
+        }
+        this.commonBytes = common;
+    }
+
+    public static MemoryAccount of(MemoryBudget budget) {
+        return new MemoryAccount(budget.accountBytes(), budget.advice(), System::nanoTime);
+    }
+
+    public ClientMemory newClient() {
+        return new ClientMemory(this, lanes.size());
+    }
+
+    /** How the operator gets more memory, as the last clause of an error message. */
+    public String advice() {
+        return advice;
+    }
+
+    public long totalBytes() {
+        return partBytes * MemoryKind.PARTS;
+    }
+
+    public long guaranteedBytes(MemoryKind kind) {
+        return partBytes * kind.guaranteedParts;
+    }
+
+    /** Returns the most that {@code kind} can hold, while the others keep to their guarantees. */
+    public long bytesMax(MemoryKind kind) {
+        return guaranteedBytes(kind)
+                + Math.min(partBytes * kind.borrowedPartsMax, commonBytesFor(kind));
+    }
+
+    public synchronized long usedBytes(MemoryKind kind) {
+        return lane(kind, true).usedBytes + lane(kind, false).usedBytes;
+    }
+
+    /** Returns what a large reservation of {@code kind} can get without an overdraft. */
+    public synchronized long freeBytes(MemoryKind kind) {
+        return freeBytes(laneFor(kind, Long.MAX_VALUE));
+    }
+
+    /** Returns the number of reservations that wait for {@code kind}. */
+    public synchronized int waiterCount(MemoryKind kind) {
+        return lane(kind, true).waiterCount() + lane(kind, false).waiterCount();
+    }
+
+    private Lane lane(MemoryKind kind, boolean large) {
+        return lanes.get(Lane.indexOf(kind, large));
+    }
+
+    Lane laneFor(MemoryKind kind, long bytes) {
+        return lane(kind, kind.mode == Mode.WAITING && bytes > SMALL_BYTES_MAX);
+    }
+
+    private long commonBytesFor(MemoryKind kind) {
+        return commonBytes - (kind.mode == Mode.LASTING ? 0 : partBytes * SPARED_PARTS);
+    }
+
+    private long freeBytes(Lane lane) {
+        MemoryKind kind = lane.kind;
+        long borrowedByKind = lane(kind, true).borrowedBytes() + lane(kind, false).borrowedBytes();
+        long lendable =
+                Math.min(
+                        commonBytesFor(kind) - borrowedBytes,
+                        partBytes * kind.borrowedPartsMax - borrowedByKind);
+        return Math.max(0, lane.guaranteedBytes - lane.usedBytes) + Math.max(0, lendable);
+    }
+
+    private boolean fits(Reservation reservation, Lane lane, long bytes) {
+        long held = reservation.bytesIn(lane);
+        long kept = lane.large || isLight(reservation, lane, bytes) ? 0 : lane.guaranteedBytes / 4;
+        boolean alone = lane.activeBytes() == (reservation.waiter == null ? held : 0);
+        return bytes - held <= freeBytes(lane) - kept || (alone && lane.kind.mode == Mode.WAITING);
+    }
+
+    private static boolean isLight(Reservation reservation, Lane lane, long bytes) {
+        long others = reservation.client.usedBytes[lane.index] - reservation.bytesIn(lane);
+        return !lane.large && others + bytes <= LIGHT_CLIENT_BYTES_MAX;
+    }
+
+    boolean resize(Reservation reservation, long bytes, @Nullable Runnable onGranted) {
+        boolean resized;
+        List<Runnable> granted;
+        synchronized (this) {
+            if (reservation.closed) {
+                return true;
+            }
+            endWait(reservation, /* served= */ false);
+            Lane lane = laneFor(reservation.lane.kind, bytes);
+            boolean hasTurn = lane.waiterCount() == 0 || isLight(reservation, lane, bytes);
+            resized = bytes <= reservation.bytes || (hasTurn && fits(reservation, lane, bytes));
+            if (resized) {
+                move(reservation, bytes);
+            } else if (onGranted == null) {
+                lane.contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
+            } else {
+                reservation.waiter = lane.enqueue(reservation, bytes, onGranted);
+                waiterCount++;
+            }
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+        return resized;
+    }
+
+    void force(Reservation reservation, long bytes, boolean close) {
+        List<Runnable> granted;
+        synchronized (this) {
+            if (reservation.closed) {
+                return;
+            }
+            reservation.closed = close;
+            endWait(reservation, /* served= */ false);
+            move(reservation, bytes);
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+    }
+
+    boolean cancelWait(Reservation reservation) {
+        List<Runnable> granted;
+        synchronized (this) {
+            Lane.Waiter waiter = reservation.waiter;
+            if (waiter == null) {
+                return false;
+            }
+            waiter.lane().contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
+            endWait(reservation, /* served= */ false);
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+        return true;
+    }
+
+    /** A lane that borrows holds memory that any other lane could use. */
+    synchronized boolean isContended(Reservation reservation) {
+        Lane own = reservation.lane;
+        return own.borrowedBytes() > 0
+                ? lanes.stream().anyMatch(this::lacksMemory)
+                : lacksMemory(own);
+    }
+
+    private boolean lacksMemory(Lane lane) {
+        return lane.waiterCount() > 0 || nanoClock.getAsLong() - lane.contendedUntilNanos < 0;
+    }
+
+    private void endWait(Reservation reservation, boolean served) {
+        Lane.Waiter waiter = reservation.waiter;
+        if (waiter != null) {
+            waiter.lane().dequeue(waiter, served);
+            reservation.waiter = null;
+            waiterCount--;
+        }
+    }
+
+    private void move(Reservation reservation, long bytes) {
+        add(reservation, -reservation.bytes);
+        reservation.lane = laneFor(reservation.lane.kind, bytes);
+        reservation.bytes = bytes;
+        add(reservation, bytes);
+    }
+
+    private void add(Reservation reservation, long bytes) {
+        Lane lane = reservation.lane;
+        borrowedBytes -= lane.borrowedBytes();
+        lane.usedBytes += bytes;
+        borrowedBytes += lane.borrowedBytes();
+        reservation.client.usedBytes[lane.index] += bytes;
+    }
+
+    private List<Runnable> serveWaiters() {
+        if (waiterCount == 0) {
+            return List.of();
+        }
+        List<Runnable> granted = new ArrayList<>();
+        for (Lane.Waiter next = nextThatFits(); next != null; next = nextThatFits()) {
+            endWait(next.reservation(), /* served= */ true);
+            move(next.reservation(), next.bytes());
+            granted.add(next.onGranted());
+        }
+        return granted;
+    }
+
+    /** Prefers the later kinds, whose calls then release the earlier ones. */
+    private Lane.@Nullable Waiter nextThatFits() {
+        for (int i = lanes.size() - 1; i >= 0; i--) {
+            Lane.Waiter next = lanes.get(i).next();
+            if (next != null && fits(next.reservation(), next.lane(), next.bytes())) {
+                return next;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,44 @@
+package io.jangada.server.monitor;
+
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.metrics.PrometheusWriter;
+
+import java.util.function.ToLongFunction;
+
+/** The metrics of the memory account, by kind. */
+public final class MemoryMetrics {
+    private final MemoryAccount account;
+
+    public MemoryMetrics(MemoryAccount account) {
+        this.account = account;
+    }
+
+    /** Writes the metrics to {@code out}. */
+    public void write(PrometheusWriter out) {
+        out.gauge(
+                "jangada_memory_account_bytes",
+                "Memory that all kinds of use share.",
+                account.totalBytes());
+        byKind(out, "jangada_memory_used_bytes", "Memory in use, by kind.", account::usedBytes);
+        byKind(
+                out,
+                "jangada_memory_max_bytes",
+                "The most that a kind can use while the others keep to their guarantees.",
+                account::bytesMax);
+        byKind(
+                out,
+                "jangada_memory_waiting_calls",
+                "Calls that wait for memory, by kind.",
+                account::waiterCount);
+    }
+
+    private static void byKind(
+            PrometheusWriter out, String name, String help, ToLongFunction<MemoryKind> value) {
+        out.beginGauge(name, help);
+        for (MemoryKind kind : MemoryKind.values()) {
+            out.sample(
+                    name, PrometheusWriter.labels("kind", kind.label()), value.applyAsLong(kind));
+        }
+    }
+}
