@@ -2,7 +2,6 @@ package io.jangada.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.jangada.server.admission.AdmissionController;
-import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
 import io.jangada.server.http.HttpHandler;
@@ -38,8 +37,7 @@ public final class TestHttpServer {
     public static HttpServer start(
             ServerServiceDefinition service, AdmissionController admission, MemoryAccount account) {
         List<ServerServiceDefinition> services = List.of(service);
-        RequestMemoryLimit memory = RequestMemoryLimit.none();
-        RouteHandler json = new JsonGateway(services, MESSAGE_BYTES_MAX, memory).withWebSockets();
+        RouteHandler json = new JsonGateway(services, MESSAGE_BYTES_MAX).withWebSockets();
         HttpHandler fallback =
                 exchange ->
                         json.handle(

@@ -1,7 +1,6 @@
 package io.jangada.server.frontend;
 
 import io.jangada.server.admission.AdmissionController;
-import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -20,7 +19,6 @@ import io.jangada.server.http.HttpServer;
 import io.jangada.server.http.RouteHandler;
 import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -66,10 +64,7 @@ public final class ClientFrontend implements AutoCloseable {
             Map<String, RouteHandler> healthEndpoints,
             ClusterStateReader.Sources consoleSources)
             throws StartupException {
-        RequestMemoryLimit requestMemory =
-                RequestMemoryLimit.of(MemoryBudget.current().heapBytes(), services.heapPool());
-        JsonGateway gateway =
-                new JsonGateway(services.forJson(), config.receiveBytesMax(), requestMemory);
+        JsonGateway gateway = new JsonGateway(services.forJson(), config.receiveBytesMax());
         RouteHandler console =
                 config.http().consoleEnabled()
                         ? ConsoleApi.routes(

@@ -1,17 +1,13 @@
 package io.jangada.server.gateway;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.streaming.JsonEncoding;
 import io.jangada.server.streaming.MessageBatch;
@@ -20,12 +16,8 @@ import io.jangada.server.streaming.StreamedMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
@@ -33,14 +25,6 @@ import java.util.regex.Pattern;
  * StreamedMessage}.
  */
 final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
-    private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-
-    /** etcd rejects a byte order mark too, and Gson can loop forever after several of them. */
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
-    private static final Pattern ESCAPED = Pattern.compile("\\\\.");
-    private static final Set<String> LINE_ENDS = Set.of("\\n", "\\r");
-
     private static final Status OUT_OF_MEMORY =
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
@@ -49,7 +33,7 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     private final CallContext context;
     private final boolean streaming;
     private final JsonResponseWriter out;
-    private final int messageBytesMax;
+    private final Runnable onClosed;
     private final IntConsumer onDemand;
 
     /**
@@ -68,19 +52,19 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     private Listener<Q> listener = new Listener<>() {};
 
     /**
-     * @param messageBytesMax the size limit for a request in protobuf encoding
      * @param onDemand receives the service's demand for further requests
+     * @param onClosed runs on the thread that closes the call
      */
     JsonCall(
             MethodDescriptor<Q, A> method,
             CallContext context,
             JsonResponseWriter out,
-            int messageBytesMax,
-            IntConsumer onDemand) {
+            IntConsumer onDemand,
+            Runnable onClosed) {
         this.method = method;
         this.context = context;
         this.out = out;
-        this.messageBytesMax = messageBytesMax;
+        this.onClosed = onClosed;
         this.onDemand = onDemand;
         this.streaming = !method.getType().serverSendsOneMessage();
     }
@@ -133,72 +117,10 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
         }
     }
 
-    /** Parses and delivers one request. Returns false if it is invalid, which ends the call. */
-    boolean deliver(String json) {
-        PrototypeMarshaller<Q> marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
-        Q prototype = Objects.requireNonNull(marshaller.getMessagePrototype());
-        Message request;
-        try {
-            request = read(json, prototype);
-        } catch (InvalidProtocolBufferException malformed) {
-            abort(Status.INVALID_ARGUMENT.withDescription(malformed.getMessage()));
-            return false;
-        }
-        @SuppressWarnings("unchecked")
-        Q built = (Q) request;
-        if (built.getSerializedSize() > messageBytesMax) {
-            rejectTooLarge();
-            return false;
-        }
+    void deliver(Q request) {
         if (!closed) {
-            runService(() -> listener.onMessage(built));
+            runService(() -> listener.onMessage(request));
         }
-        return !closed;
-    }
-
-    /**
-     * Parses a request. Many tools put line breaks in or after base64, and etcd accepts them. They
-     * are removed only if the text does not parse as it is.
-     */
-    private static Message read(String json, Message prototype)
-            throws InvalidProtocolBufferException {
-        if (json.startsWith(BYTE_ORDER_MARK)) {
-            throw new InvalidProtocolBufferException(
-                    "invalid character 'ï' looking for beginning of value");
-        }
-        JsonValidator.validate(json, prototype.getDescriptorForType());
-        try {
-            return parse(json, prototype);
-        } catch (InvalidProtocolBufferException malformed) {
-            String joined =
-                    ESCAPED.matcher(json)
-                            .replaceAll(found ->
-                                    LINE_ENDS.contains(found.group())
-                                            ? ""
-                                            : Matcher.quoteReplacement(found.group()));
-            if (joined.length() == json.length()) {
-                throw malformed;
-            }
-            return parse(joined, prototype);
-        }
-    }
-
-    private static Message parse(String json, Message prototype)
-            throws InvalidProtocolBufferException {
-        if (prototype instanceof TxnRequest
-                && (json.contains("request_txn") || json.contains("requestTxn"))) {
-            return NestedTxnJson.parse(json, PARSER);
-        }
-        Message.Builder request = prototype.newBuilderForType();
-        PARSER.merge(json, request);
-        return request.build();
-    }
-
-    /** Ends the call because a request exceeds the size limit. */
-    void rejectTooLarge() {
-        abort(
-                Status.RESOURCE_EXHAUSTED.withDescription(
-                        "the request is larger than the limit of " + messageBytesMax + " bytes"));
     }
 
     @Override
@@ -277,6 +199,7 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
             return;
         }
         closed = true;
+        onClosed.run();
         if (!status.isOk()) {
             drop(response);
             out.closeWithError(status, trailers, streaming);

@@ -8,14 +8,11 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.api.internal.SessionMetadata;
-import io.jangada.server.admission.RequestErrors;
-import io.jangada.server.admission.RequestMemoryLimit;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.http.HttpExchange;
-import io.jangada.server.http.RequestBody;
+import io.jangada.server.http.RequestSource;
 import io.jangada.server.http.RequestTarget;
 import io.jangada.server.http.RouteHandler;
-import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -40,18 +37,14 @@ public final class JsonGateway implements RouteHandler {
                     SessionMetadata.SEQUENCE,
                     SessionMetadata.FIRST_INCOMPLETE);
 
-    private final JsonRequestLimits limits;
+    private final int messageBytesMax;
 
     /**
      * @param services the services, including their interceptors
      * @param messageBytesMax the size limit for a request in protobuf encoding
-     * @param memory limits the large requests of all calls together
      */
-    public JsonGateway(
-            List<ServerServiceDefinition> services,
-            int messageBytesMax,
-            RequestMemoryLimit memory) {
-        this.limits = new JsonRequestLimits(messageBytesMax, memory);
+    public JsonGateway(List<ServerServiceDefinition> services, int messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 methods.put(method.getMethodDescriptor().getFullMethodName(), method);
@@ -61,7 +54,7 @@ public final class JsonGateway implements RouteHandler {
 
     /** Returns this gateway with support for calls over WebSocket. */
     public RouteHandler withWebSockets() {
-        return new WebSocketGateway(this, limits.textBytes());
+        return new WebSocketGateway(this, JsonRequestReader.textBytesMax(messageBytesMax));
     }
 
     @Override
@@ -99,17 +92,12 @@ public final class JsonGateway implements RouteHandler {
             refuse(exchange, HttpResponseStatus.METHOD_NOT_ALLOWED, Status.UNIMPLEMENTED);
             return;
         }
-        JsonRequestReader reader =
-                new JsonRequestReader(
-                        exchange,
-                        asProtobufMethod(method),
-                        metadata,
-                        new JsonResponseSink.HttpBody(exchange),
-                        limits);
-        RequestBody body = exchange.body();
-        body.read(new BodyListener(body, reader));
-        body.setIdle(!method.getMethodDescriptor().getType().serverSendsOneMessage());
-        reader.readFrom(body::resume);
+        startCall(
+                exchange,
+                exchange.body(),
+                method,
+                metadata,
+                new JsonResponseSink.HttpBody(exchange));
     }
 
     /** Returns the method at a path such as {@code /v3/kv/range}, or null if there is none. */
@@ -124,13 +112,14 @@ public final class JsonGateway implements RouteHandler {
                 JsonErrors.body(status.withDescription(http.reasonPhrase())));
     }
 
-    /** Starts a call of the method at {@code target}. Returns null if there is no such method. */
-    @Nullable JsonRequestReader startCall(
-            HttpExchange exchange, RequestTarget target, Metadata metadata, JsonResponseSink out) {
-        ServerMethodDefinition<?, ?> method = methodAt(target.path());
-        return method == null
-                ? null
-                : new JsonRequestReader(exchange, asProtobufMethod(method), metadata, out, limits);
+    void startCall(
+            HttpExchange exchange,
+            RequestSource source,
+            ServerMethodDefinition<?, ?> method,
+            Metadata metadata,
+            JsonResponseSink out) {
+        JsonRequestReader.start(
+                exchange, source, asProtobufMethod(method), metadata, out, messageBytesMax);
     }
 
     /** All requests are protobuf messages, so the cast is safe. */
@@ -176,31 +165,5 @@ public final class JsonGateway implements RouteHandler {
             }
         }
         return metadata;
-    }
-
-    /** Passes on one chunk at a time. */
-    private record BodyListener(RequestBody body, JsonRequestReader reader)
-            implements RequestBody.Listener {
-        @Override
-        public void onData(ByteBuf data) {
-            byte[] chunk = new byte[data.readableBytes()];
-            data.readBytes(chunk);
-            body.pause();
-            reader.add(chunk);
-        }
-
-        @Override
-        public void onEnd() {
-            reader.end();
-        }
-
-        @Override
-        public void onFailed(RequestBody.Failure failure) {
-            reader.abort(
-                    switch (failure) {
-                        case STALLED -> RequestErrors.STALLED;
-                        case QUEUE_FULL -> RequestErrors.NO_MEMORY;
-                    });
-        }
     }
 }

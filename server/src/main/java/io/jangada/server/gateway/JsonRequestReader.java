@@ -3,176 +3,257 @@ package io.jangada.server.gateway;
 import com.google.protobuf.Message;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.jangada.server.admission.RequestMemoryLimit;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.grpc.StatusRuntimeException;
+import io.jangada.server.admission.RequestCost;
+import io.jangada.server.admission.RequestErrors;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
-import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
+import io.jangada.server.http.RequestBody;
+import io.jangada.server.http.RequestSource;
+import io.jangada.server.memory.CallMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpHeaderNames;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
- * Reads the JSON requests of one call from the client's bytes. It delivers a request only when the
- * service asks for one, and reads no further until then, so that neither requests nor responses
- * pile up in memory. Owned by the call's event loop.
+ * Reads the JSON requests of one call. It delivers a request when the service asks for one and its
+ * memory is reserved, and reads no further until then. Owned by the call's event loop.
  */
-final class JsonRequestReader {
-    private final CallContext context;
-    private final JsonCall<?, ?> call;
+final class JsonRequestReader implements RequestBody.Listener {
+    private final HttpExchange exchange;
+    private final RequestSource source;
+    private final CallMemory memory;
+    private final JsonCall<Message, Object> call;
+    private final Message prototype;
     private final boolean singleRequest;
+    private final int messageBytesMax;
+    private final long elementsMax;
     private final JsonSplitter splitter;
-    private final RequestMemoryLimit.Reservation memory;
-    private boolean overloaded;
-    private @Nullable Runnable source;
-    private boolean reading;
+    private final JsonUpload upload;
+
+    /** Whether the call cannot go on before the end of the HTTP body. */
+    private final boolean needsBodyEnd;
+
+    private JsonSplitter.@Nullable Text received;
+    private boolean awaitingMemory;
     private long demand;
     private boolean deliveredAny;
+    private boolean messageEnded;
     private boolean inputEnded;
     private boolean finished;
 
-    /** Starts a call of {@code method}. */
-    JsonRequestReader(
+    /**
+     * Starts a call of {@code method}.
+     *
+     * @param messageBytesMax the size limit for a request in protobuf encoding
+     */
+    static void start(
             HttpExchange exchange,
+            RequestSource source,
             ServerMethodDefinition<Message, Object> method,
             Metadata metadata,
             JsonResponseSink out,
-            JsonRequestLimits limits) {
-        this.context = new ExchangeCallContext(exchange, true);
-        this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
-        this.splitter = new JsonSplitter(limits.textBytes());
-        this.memory = limits.memory().newReservation();
-        exchange.whenEnded(memory::release);
-        JsonCall<Message, Object> json =
-                new JsonCall<>(
-                        method.getMethodDescriptor(),
-                        context,
-                        new JsonResponseWriter(exchange, out, memory::release),
-                        limits.messageBytes(),
-                        this::addDemand);
-        this.call = json;
-        json.start(method.getServerCallHandler(), metadata);
+            int messageBytesMax) {
+        JsonRequestReader reader =
+                new JsonRequestReader(exchange, source, method, out, messageBytesMax);
+        reader.call.start(method.getServerCallHandler(), metadata);
+        reader.advance();
+        source.read(reader);
     }
 
-    /**
-     * Adds the service's demand in a separate task, so that no request is delivered while another
-     * is being handled.
-     */
+    private JsonRequestReader(
+            HttpExchange exchange,
+            RequestSource source,
+            ServerMethodDefinition<Message, Object> method,
+            JsonResponseSink out,
+            int messageBytesMax) {
+        this.exchange = exchange;
+        this.source = source;
+        this.memory = exchange.memory();
+        this.messageBytesMax = messageBytesMax;
+        this.elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
+        this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
+        var marshaller =
+                (PrototypeMarshaller<Message>) method.getMethodDescriptor().getRequestMarshaller();
+        this.prototype = Objects.requireNonNull(marshaller.getMessagePrototype());
+        int textBytesMax = textBytesMax(messageBytesMax);
+        this.splitter = new JsonSplitter(textBytesMax, messageBytesMax / 2 * 3);
+        this.needsBodyEnd = singleRequest && source instanceof RequestBody;
+        long length =
+                needsBodyEnd ? exchange.headers().getLong(HttpHeaderNames.CONTENT_LENGTH, 0) : 0;
+        this.upload =
+                new JsonUpload(
+                        memory,
+                        length > 0 ? (int) Math.min(length, textBytesMax) : textBytesMax,
+                        length > 0);
+        this.call =
+                new JsonCall<>(
+                        method.getMethodDescriptor(),
+                        new ExchangeCallContext(exchange, true),
+                        new JsonResponseWriter(exchange, out, this::onFirstResponse),
+                        this::addDemand,
+                        () -> exchange.runInOrder(this::close));
+    }
+
+    /** Base64 adds a third to a request, and field names and whitespace add more. */
+    static int textBytesMax(int messageBytesMax) {
+        return 2 * messageBytesMax;
+    }
+
+    /** In a separate task, so that no request is delivered while another is being handled. */
     private void addDemand(int messages) {
-        context.eventLoop()
+        exchange.eventLoop()
                 .execute(() -> {
                     demand += messages;
-                    drain();
+                    resume();
                 });
     }
 
-    /**
-     * Starts to read the client's bytes.
-     *
-     * @param nextChunk causes one later call of {@link #add}, {@link #addLast} or {@link #end}
-     */
-    void readFrom(Runnable nextChunk) {
-        source = nextChunk;
-        reading = true;
-        nextChunk.run();
+    private void resume() {
+        advance();
+        source.resume();
     }
 
-    void add(byte[] chunk) {
-        receive(chunk);
-        readMore();
-    }
-
-    private void receive(byte[] chunk) {
-        if (singleRequest
-                && !deliveredAny
-                && !splitter.isTooLarge()
-                && !memory.tryAdd(chunk.length)) {
-            overloaded = true;
-            splitter.discard();
-        }
-        splitter.add(chunk);
-    }
-
-    /**
-     * Adds the last fragment of a WebSocket message. An object that is incomplete at its end is
-     * malformed.
-     */
-    void addLast(byte[] chunk) {
-        receive(chunk);
-        splitter.end();
-        readMore();
-    }
-
-    /** Continues after a chunk or frame was consumed. */
-    private void readMore() {
-        reading = false;
-        drain();
-    }
-
-    void abort(Status status) {
-        finished = true;
-        splitter.discard();
-        call.abort(status);
-    }
-
-    void end() {
-        inputEnded = true;
-        splitter.end();
-        drain();
-    }
-
-    private void drain() {
-        while (demand > 0 && !finished) {
-            String json = splitter.next();
-            if (json != null) {
-                deliver(json);
-            } else {
-                if (splitter.isEndOfInput()) {
-                    finish();
-                }
-                break;
+    @Override
+    public void onData(ByteBuf data) {
+        if (splitter.isSkipping()) {
+            data.skipBytes(data.readableBytes());
+        } else if (awaitingMemory || received != null || (demand == 0 && !singleRequest)) {
+            source.pause();
+        } else if (splitter.bytes() < upload.reservedBytes()) {
+            received = splitter.read(data, upload.reservedBytes());
+            advance();
+        } else {
+            awaitingMemory = !upload.grow(this::onWaitEnded);
+            if (upload.reservedBytes() <= splitter.bytes()) {
+                splitter.discard();
+                call.abort(tooLarge()); // The body is longer than it has declared.
             }
         }
-        // Keep reading after the last request, to notice when the client disconnects.
-        if (source != null && !reading && (demand > 0 || finished)) {
-            reading = true;
-            source.run();
+    }
+
+    /** An object that is incomplete at the end of its message is malformed. */
+    @Override
+    public void onMessageEnd() {
+        messageEnded = true;
+        if (received == null) {
+            received = splitter.takeRest();
+        }
+        advance();
+    }
+
+    @Override
+    public void onEnd() {
+        inputEnded = true;
+        onMessageEnd();
+    }
+
+    @Override
+    public void onFailed(RequestBody.Failure failure) {
+        call.abort(
+                switch (failure) {
+                    case STALLED -> RequestErrors.STALLED;
+                    case QUEUE_FULL -> RequestErrors.NO_MEMORY;
+                });
+    }
+
+    private void onWaitEnded(boolean granted) {
+        awaitingMemory = false;
+        if (!granted) {
+            call.abort(RequestErrors.NO_MEMORY);
+        }
+        resume();
+    }
+
+    private void advance() {
+        if (finished) {
+            return;
+        }
+        if (splitter.isTooLarge()) {
+            upload.release();
+        } else if (received == null && inputEnded && !deliveredAny) {
+            received = JsonSplitter.Text.EMPTY_OBJECT;
+        }
+        JsonSplitter.Text text = received;
+        if (text != null && demand > 0 && !awaitingMemory) {
+            // Parsing a string takes no more copies of it than executing the request does.
+            long cost =
+                    RequestCost.of(
+                            Math.max(text.utf8().size(), text.stringBytes()),
+                            Math.min(text.elementsMax(), elementsMax));
+            awaitingMemory = !memory.reserveRequest(cost, this::onWaitEnded);
+            if (!awaitingMemory) {
+                deliver(text, cost);
+            }
+        }
+        source.setIdle(received != null || (splitter.bytes() == 0 && !needsBodyEnd));
+        if (received == null && messageEnded) {
+            messageEnded = false;
+            finishMessage();
         }
     }
 
-    /**
-     * Delivers one request. As in etcd, input after the request of a single-request method is
-     * ignored.
-     */
-    private void deliver(String json) {
-        if (singleRequest) {
-            splitter.skipRest();
-        }
+    /** As in etcd, input after the request of a single-request method is ignored. */
+    private void deliver(JsonSplitter.Text text, long reservedBytes) {
+        received = null;
         deliveredAny = true;
         demand--;
-        finished = !call.deliver(json);
+        JsonRequestParser parser = new JsonRequestParser(text.utf8(), prototype, elementsMax);
+        Message request;
+        try {
+            request = parser.parse();
+        } catch (StatusRuntimeException invalid) {
+            call.abort(invalid.getStatus());
+            return;
+        }
+        upload.release();
+        if (request.getSerializedSize() > messageBytesMax) {
+            call.abort(tooLarge());
+        } else if (singleRequest) {
+            splitter.discard();
+            long cost = RequestCost.of(request.getSerializedSize(), parser.elements());
+            boolean _ = memory.reserveRequest(Math.min(cost, reservedBytes), this::onWaitEnded);
+            call.deliver(request);
+        } else {
+            call.deliver(request);
+            memory.releaseRequest(); // The service reserves what it keeps.
+        }
     }
 
-    private void finish() {
+    private void finishMessage() {
         if (splitter.isTooLarge()) {
-            // Only at the end of the input: most clients miss a response that arrives while they
-            // are still sending.
-            finished = true;
-            call.rejectTooLarge();
-            return;
-        }
-        if (overloaded) {
-            finished = true;
-            call.abort(EtcdError.TOO_MANY_REQUESTS.exception().getStatus());
-            return;
-        }
-        if (inputEnded && !deliveredAny) {
-            deliver("{}"); // An empty body stands for an empty request.
-        }
-        if (!finished && (inputEnded || (deliveredAny && singleRequest))) {
+            // Only now: most clients miss a response that arrives while they are still sending.
+            call.abort(tooLarge());
+        } else if (inputEnded || (deliveredAny && singleRequest)) {
             finished = true;
             call.halfClose();
         }
+    }
+
+    private Status tooLarge() {
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "the request is larger than the limit of " + messageBytesMax + " bytes");
+    }
+
+    private void onFirstResponse() {
+        if (singleRequest && deliveredAny) {
+            memory.releaseRequest();
+        }
+    }
+
+    /** Drops what was not delivered. Reading goes on, to notice when the client disconnects. */
+    private void close() {
+        finished = true;
+        received = null;
+        splitter.discard();
+        upload.release();
+        memory.releaseRequest();
+        source.resume();
     }
 }

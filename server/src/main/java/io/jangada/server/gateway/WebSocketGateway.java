@@ -1,7 +1,9 @@
 package io.jangada.server.gateway;
 
 import io.grpc.Metadata;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.jangada.server.admission.RequestErrors;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.http.RequestTarget;
 import io.jangada.server.http.RouteHandler;
@@ -49,27 +51,26 @@ public final class WebSocketGateway implements RouteHandler {
     }
 
     private void open(HttpExchange exchange, RequestTarget target, WebSocket socket) {
-        JsonRequestReader reader =
-                gateway.startCall(
-                        exchange,
-                        target,
-                        metadata(exchange),
-                        new JsonResponseSink.Messages(socket));
-        if (reader == null) {
-            String error = JsonErrors.body(Status.NOT_FOUND.withDescription("Not Found"));
-            var _ = socket.writeText(error.getBytes(StandardCharsets.UTF_8), true, true);
-            socket.close();
-            return;
+        ServerMethodDefinition<?, ?> method = gateway.methodAt(target.path());
+        if (method == null) {
+            refuse(socket, Status.NOT_FOUND.withDescription("Not Found"));
+        } else if (!exchange.memory().tryStayOpen(0)) {
+            refuse(socket, RequestErrors.NO_MEMORY);
+        } else {
+            gateway.startCall(
+                    exchange,
+                    socket,
+                    method,
+                    metadata(exchange),
+                    new JsonResponseSink.Messages(socket));
         }
-        WebSocket.Listener fragments =
-                (bytes, last) -> {
-                    if (last) {
-                        reader.addLast(bytes);
-                    } else {
-                        reader.add(bytes);
-                    }
-                };
-        reader.readFrom(() -> socket.readNext(fragments));
+    }
+
+    private static void refuse(WebSocket socket, Status status) {
+        var _ =
+                socket.writeText(
+                        JsonErrors.body(status).getBytes(StandardCharsets.UTF_8), true, true);
+        socket.close();
     }
 
     private static Metadata metadata(HttpExchange exchange) {

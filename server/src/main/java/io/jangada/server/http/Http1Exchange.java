@@ -172,7 +172,7 @@ final class Http1Exchange extends HttpExchange {
     private void upgrade(String subprotocol, int frameBytesMax, Consumer<WebSocket> onOpen) {
         WebSocket socket;
         try {
-            socket = WebSocket.accept(connection, http1, request, subprotocol, frameBytesMax);
+            socket = WebSocket.accept(this, request, subprotocol, frameBytesMax);
         } catch (WebSocketHandshakeException malformed) {
             respond(HttpResponseStatus.BAD_REQUEST, TEXT, malformed.getMessage() + "\n");
             return;

@@ -47,7 +47,6 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
                         .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
                         .setMaxHeaderSize(ClientConnection.HEADER_BYTES_MAX)
                         .setMaxChunkSize(CHUNK_BYTES_MAX);
-        // The encoder is first, so that a WebSocket's decoder can send its close frame through it.
         return List.of(
                 new HttpResponseEncoder(),
                 new HttpRequestDecoder(limits),

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * one read of the socket. While it is not paused, the client has to make progress. Owned by the
  * connection's event loop.
  */
-public final class RequestBody {
+public final class RequestBody implements RequestSource {
     /** The reader of a body. */
     public interface Listener {
         /**
@@ -21,6 +21,9 @@ public final class RequestBody {
         void onData(ByteBuf data);
 
         void onEnd();
+
+        /** Called at the end of each message of a WebSocket. */
+        default void onMessageEnd() {}
 
         /** The rest of the body is discarded, and the reader has to respond with an error. */
         void onFailed(Failure failure);
@@ -71,7 +74,7 @@ public final class RequestBody {
         this.transfer = exchange.newTransfer(this::onStalled);
     }
 
-    /** Sets the reader. A handler must do so before it returns. */
+    @Override
     public void read(Listener reader) {
         listener = reader;
     }
@@ -81,12 +84,13 @@ public final class RequestBody {
         listener = new Skipping(then);
     }
 
+    @Override
     public void pause() {
         paused = true;
         updateTransfer();
     }
 
-    /** Sets whether the client may be silent, as it may between the requests of a stream. */
+    @Override
     public void setIdle(boolean mayBeSilent) {
         idle = mayBeSilent;
         updateTransfer();
@@ -97,7 +101,7 @@ public final class RequestBody {
         exchange.widenWindow(bytes);
     }
 
-    /** Continues to deliver the body, possibly before this method returns. */
+    @Override
     public void resume() {
         paused = false;
         updateTransfer();

@@ -1,27 +1,23 @@
 package io.jangada.server.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
-import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.concurrent.Future;
@@ -29,52 +25,46 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.channels.ClosedChannelException;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The server's side of a WebSocket. It reads one fragment for each call of {@link #readNext}, and
- * stops reading the socket while another one waits. Owned by the connection's event loop.
+ * The server's side of a WebSocket. Text and binary messages are read alike, with the backpressure
+ * of a request's body. Owned by the connection's event loop.
  */
-public final class WebSocket {
+public final class WebSocket implements RequestSource {
     /** How long the client has to confirm a close. Closing earlier could cost it unread data. */
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    /** The reader of the client's messages, whether text or binary. */
-    public interface Listener {
-        /**
-         * @param last whether the fragment ends its message
-         */
-        void onFragment(byte[] bytes, boolean last);
-    }
-
     private final ClientConnection connection;
     private final Channel channel;
-    private final Queue<WebSocketFrame> waiting = new ArrayDeque<>();
-    private @Nullable Listener listener;
-    private boolean delivering;
+    private final WebSocketFrameReader frames;
+
+    /** All bytes after the upgrade request. */
+    private final RequestBody input;
+
+    private RequestBody.@Nullable Listener reader;
+    private boolean readerIdle;
     private boolean awaitingPong;
 
     /** The write of this side's close frame, after which nothing else is written. */
     private @Nullable ChannelFuture closeFrame;
 
-    private WebSocket(ClientConnection connection) {
-        this.connection = connection;
+    private WebSocket(HttpExchange exchange, int frameBytesMax) {
+        this.connection = exchange.connection;
         this.channel = connection.channel;
+        this.frames = new WebSocketFrameReader(frameBytesMax, new FrameListener());
+        this.input = new RequestBody(exchange);
+        input.read(new InputListener());
+        input.pause(); // The handshake may pass on frames before there is a reader.
     }
 
     /**
-     * Responds to an upgrade request, and replaces the HTTP codec before {@code http1}.
+     * Responds to an upgrade request, and replaces the HTTP codec.
      *
      * @throws WebSocketHandshakeException if the request is malformed; nothing has changed then
      */
     static WebSocket accept(
-            ClientConnection connection,
-            ChannelHandler http1,
-            HttpRequest request,
-            String subprotocol,
-            int frameBytesMax) {
+            HttpExchange exchange, HttpRequest request, String subprotocol, int frameBytesMax) {
         FullHttpRequest whole =
                 new DefaultFullHttpRequest(
                         request.protocolVersion(),
@@ -83,61 +73,41 @@ public final class WebSocket {
                         Unpooled.EMPTY_BUFFER,
                         request.headers(),
                         EmptyHttpHeaders.INSTANCE);
-        WebSocketDecoderConfig limits =
-                WebSocketDecoderConfig.newBuilder().maxFramePayloadLength(frameBytesMax).build();
-        WebSocket socket = new WebSocket(connection);
-        ChannelPipeline pipeline = connection.channel.pipeline();
-        FrameHandler frames = socket.new FrameHandler();
-        // First, because the handshake may pass on frames that followed the request.
-        pipeline.addBefore(pipeline.context(http1).name(), null, frames);
-        try {
-            ChannelFuture _ =
-                    new WebSocketServerHandshaker13(request.uri(), subprotocol, limits)
-                            .handshake(connection.channel, whole);
-        } catch (WebSocketHandshakeException malformed) {
-            pipeline.remove(frames);
-            throw malformed;
-        }
+        WebSocket socket = new WebSocket(exchange, frameBytesMax);
+        WebSocketServerHandshaker13 handshaker =
+                new WebSocketServerHandshaker13(request.uri(), subprotocol, false, frameBytesMax) {
+                    @Override
+                    protected WebSocketFrameDecoder newWebsocketDecoder() {
+                        return socket.new InputHandler();
+                    }
+                };
+        ChannelFuture _ = handshaker.handshake(socket.channel, whole);
         return socket;
     }
 
-    /** Passes the next fragment to {@code reader}, possibly before this method returns. */
-    public void readNext(Listener reader) {
-        listener = reader;
-        deliver();
+    @Override
+    public void read(RequestBody.Listener messages) {
+        reader = messages;
+        resume();
     }
 
-    private void deliver() {
-        if (delivering) {
-            return;
-        }
-        delivering = true;
-        try {
-            while (!waiting.isEmpty() && !awaitingPong && tryHandle(waiting.element())) {
-                waiting.remove().release();
-            }
-        } finally {
-            delivering = false;
-        }
-        channel.config().setAutoRead(waiting.isEmpty());
+    @Override
+    public void pause() {
+        input.pause();
     }
 
-    /** Returns false if the frame has to wait for a reader. */
-    private boolean tryHandle(WebSocketFrame frame) {
-        if (frame instanceof CloseWebSocketFrame) {
-            ChannelFuture _ = sendClose().addListener(ChannelFutureListener.CLOSE);
-        } else if (closeFrame != null || frame instanceof PongWebSocketFrame) {
-            return true;
-        } else if (frame instanceof PingWebSocketFrame) {
-            sendPong(frame.content());
-        } else if (listener != null) {
-            Listener reader = listener;
-            listener = null;
-            reader.onFragment(ByteBufUtil.getBytes(frame.content()), frame.isFinalFragment());
-        } else {
-            return false;
+    @Override
+    public void resume() {
+        if (!awaitingPong) {
+            input.resume();
         }
-        return true;
+        channel.config().setAutoRead(!input.hasBacklog());
+    }
+
+    @Override
+    public void setIdle(boolean mayBeSilent) {
+        readerIdle = mayBeSilent;
+        input.setIdle(readerIdle && !frames.isInsideFrame());
     }
 
     /**
@@ -145,11 +115,12 @@ public final class WebSocket {
      */
     private void sendPong(ByteBuf payload) {
         awaitingPong = true;
+        pause();
         ChannelFuture _ =
                 write(new PongWebSocketFrame(Unpooled.copiedBuffer(payload)))
                         .addListener(_ -> {
                             awaitingPong = false;
-                            deliver();
+                            resume();
                         });
     }
 
@@ -172,7 +143,7 @@ public final class WebSocket {
     public void close() {
         Runnable closeSocket = () -> ClientConnection.closeSocket(channel);
         ChannelFuture _ =
-                sendClose()
+                sendClose(WebSocketCloseStatus.NORMAL_CLOSURE)
                         .addListener(_ -> {
                             Future<?> _ =
                                     channel.eventLoop()
@@ -181,12 +152,13 @@ public final class WebSocket {
                                                     CLOSE_TIMEOUT_SECONDS,
                                                     TimeUnit.SECONDS);
                         });
-        deliver();
+        resume();
     }
 
-    private ChannelFuture sendClose() {
+    private ChannelFuture sendClose(WebSocketCloseStatus status) {
         if (closeFrame == null) {
-            closeFrame = write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
+            closeFrame = write(new CloseWebSocketFrame(status));
+            reader = null;
         }
         return closeFrame;
     }
@@ -196,21 +168,76 @@ public final class WebSocket {
         return channel.write(frame);
     }
 
-    private final class FrameHandler extends ChannelInboundHandlerAdapter {
+    private final class InputHandler extends SimpleChannelInboundHandler<ByteBuf>
+            implements WebSocketFrameDecoder {
         @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            if (message instanceof WebSocketFrame frame) {
-                waiting.add(frame);
-                deliver();
-            } else {
-                context.fireChannelRead(message);
-            }
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf data) {
+            int _ = input.receive(data);
+            channel.config().setAutoRead(!input.hasBacklog());
         }
 
         @Override
         public void handlerRemoved(ChannelHandlerContext context) {
-            waiting.forEach(WebSocketFrame::release);
-            waiting.clear();
+            input.discard();
+        }
+    }
+
+    private final class InputListener implements RequestBody.Listener {
+        @Override
+        public void onData(ByteBuf data) {
+            frames.read(data);
+            setIdle(readerIdle);
+        }
+
+        /** The input lasts as long as the connection. */
+        @Override
+        public void onEnd() {}
+
+        @Override
+        public void onFailed(RequestBody.Failure failure) {
+            if (reader != null) {
+                reader.onFailed(failure);
+            }
+        }
+    }
+
+    private final class FrameListener implements WebSocketFrameReader.Listener {
+        @Override
+        public void onData(ByteBuf payload) {
+            if (reader == null) {
+                payload.skipBytes(payload.readableBytes());
+            } else {
+                reader.onData(payload);
+            }
+        }
+
+        @Override
+        public void onMessageEnd() {
+            if (reader != null) {
+                reader.onMessageEnd();
+            }
+        }
+
+        @Override
+        public void onPing(ByteBuf payload) {
+            if (closeFrame == null) {
+                sendPong(payload);
+            }
+        }
+
+        @Override
+        public void onClose() {
+            closeNow(WebSocketCloseStatus.NORMAL_CLOSURE);
+        }
+
+        @Override
+        public void onViolation(WebSocketCloseStatus status) {
+            closeNow(status);
+        }
+
+        private void closeNow(WebSocketCloseStatus status) {
+            input.discard();
+            ChannelFuture _ = sendClose(status).addListener(ChannelFutureListener.CLOSE);
         }
     }
 }
