@@ -77,6 +77,7 @@ public final class FollowerStatus {
                 + matchIndex()
                 + ", lag "
                 + lag
+                + (appliedLag().isPresent() ? ", appliedLag " + appliedLag().getAsLong() : "")
                 + (isResponsive() ? "" : ", not responding");
     }
 }

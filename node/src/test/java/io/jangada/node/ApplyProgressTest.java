@@ -120,6 +120,7 @@ class ApplyProgressTest {
         world.older.add(new ServerId(4));
         VirtualMember older = addLearner(4, true, true);
         assertThat(statusOf(older).appliedLag()).isEmpty();
+        assertThat(statusOf(older).toString()).doesNotContain("appliedLag");
         assertThat(world.await(leader.member.transferLeadership(older.id)))
                 .isEqualTo(new TransferOutcome.Transferred(older.id));
     }
@@ -131,6 +132,7 @@ class ApplyProgressTest {
         world.run(TIMEOUT);
         assertThat(statusOf(first).lag()).isZero();
         assertThat(statusOf(first).appliedLag()).hasValue(2);
+        assertThat(statusOf(first).toString()).endsWith("lag 0, appliedLag 2");
         assertThat(statusOf(second).appliedLag()).hasValue(0);
         assertThat(statusOf(second).appliedIndex()).hasValue(leader.member.status().commitIndex());
     }

@@ -35,7 +35,11 @@ class FollowersTest {
 
         assertThat(viewOf(silent))
                 .hasToString(
-                        "voter " + silent + ": matchIndex " + before + ", lag 5, not responding");
+                        "voter "
+                                + silent
+                                + ": matchIndex "
+                                + before
+                                + ", lag 5, appliedLag 5, not responding");
         FollowerStatus healthy = viewOf(world.follower().id);
         assertThat(healthy.matchIndex()).isEqualTo(before + 5);
         assertThat(healthy.lag()).isZero();

@@ -11,6 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 
 /** A state machine that throws in a snapshot loses that snapshot and nothing else. */
 class SnapshotFailureTest extends DurableClusterTestBase {
@@ -137,5 +139,20 @@ class SnapshotFailureTest extends DurableClusterTestBase {
 
         assertThat(one.counter.snapshots).isOne();
         assertThat(one.counter.openSnapshots).isZero();
+    }
+
+    @Test
+    void warningGivesTheCauseOnce() {
+        Logger log = Logger.getLogger("io.jangada.node.internal.driver.SnapshotCoordinator");
+        List<String> lines = new ArrayList<>();
+        log.setFilter(line -> lines.add(new SimpleFormatter().format(line)));
+        try {
+            fail(world.leader(), "take", 1);
+            add(25);
+            world.until(() -> !lines.isEmpty());
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(lines.getFirst()).containsOnlyOnce("cannot take");
     }
 }

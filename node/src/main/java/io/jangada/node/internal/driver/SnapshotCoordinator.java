@@ -269,8 +269,8 @@ final class SnapshotCoordinator<R> {
                     case BACKUP -> "the caller that asked for it gets no snapshot";
                     case CLOSE -> "only closing it failed, so its resources may have leaked";
                 };
-        return "the state machine of member %s failed in the snapshot at index %d: %s; %s"
-                .formatted(config.self(), failed.index(), failed.cause(), consequence);
+        return "the state machine of member %s failed in the snapshot at index %d; %s"
+                .formatted(config.self(), failed.index(), consequence);
     }
 
     private void retryFailedSnapshot(long now, Status status) {
