@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -28,6 +29,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * The outbound connection of one type to one peer. It connects, sends the hello, drains its queue
@@ -394,11 +397,32 @@ final class OutboundConnection {
         } else if (status.getCause() instanceof LinkageError unlinked) {
             warnings.warn(GrpcVersions.describe(unlinked));
         } else if (refused) {
-            LOG.log(Level.WARNING, "refused by peer " + where + HandshakeErrors.forRefused(reason));
+            warnOfLastingFailure(
+                    reason, "refused by peer " + where + HandshakeErrors.forRefused(reason));
         } else if (current.accepted) {
             LOG.log(Level.INFO, "lost the connection to peer " + where + reason);
+        } else if (isUntrustedCertificate(status)) {
+            warnOfLastingFailure(
+                    reason,
+                    "cannot connect to peer "
+                            + where
+                            + reason
+                            + "; check that peer's certificate, and the CA that this member"
+                            + " trusts");
         } else if (consecutiveFailures == 0) {
             LOG.log(Level.INFO, "cannot connect to peer " + where + reason);
+        }
+    }
+
+    private static boolean isUntrustedCertificate(Status status) {
+        return status.getCause() instanceof SSLHandshakeException failure
+                && failure.getCause() instanceof CertificateException;
+    }
+
+    /** All connections to the peer fail alike, so one line stands for them. */
+    private void warnOfLastingFailure(String reason, String line) {
+        if (warnings.tryReport(peer + ": " + reason)) {
+            LOG.log(Level.WARNING, line);
         }
     }
 

@@ -227,6 +227,7 @@ final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
             return new ServerCall.Listener<>() {};
         }
         warnings.warn(
+                refused.description(),
                 "refused the peer at "
                         + address(call)
                         + ": "

@@ -31,8 +31,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Logger;
 
 /** Tests mutual TLS between members. Each has its own host: 127.0.0.1, 127.0.0.2 and so on. */
 final class PeerTlsTest {
@@ -125,6 +127,32 @@ final class PeerTlsTest {
                                     + " reached");
             assertThat(b.incarnations).isEmpty();
         }
+    }
+
+    @Test
+    void warnsSparinglyOfAnUntrustedCertificate() throws Exception {
+        Authority foreign = Authority.create("peers", later);
+        assertWarnsSparingly(tls(authority, 1), tls(foreign, 2), "check that peer's certificate");
+    }
+
+    @Test
+    void warnsSparinglyOfARefusal() throws Exception {
+        assertWarnsSparingly(tls(authority, 3), tls(authority, 2), "refused by peer 2");
+    }
+
+    private void assertWarnsSparingly(PeerTls first, PeerTls second, String text) {
+        Logger log = Logger.getLogger(OutboundConnection.class.getName());
+        List<String> lines = new CopyOnWriteArrayList<>();
+        log.setFilter(line -> line.getMessage().contains(text) && lines.add(line.getMessage()));
+        long startNanos = System.nanoTime();
+        try (TestTransport _ = new TestTransport(settings(2, second)).start();
+                TestTransport a = new TestTransport(settings(1, first)).start()) {
+            TestTransport.await(() -> !lines.isEmpty() && a.traffic().failures() >= 9);
+        } finally {
+            log.setFilter(null);
+        }
+        int seconds = (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+        assertThat(lines).hasSizeBetween(1, 1 + seconds / 10);
     }
 
     /**
