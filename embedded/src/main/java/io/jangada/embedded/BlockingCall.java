@@ -102,6 +102,35 @@ final class BlockingCall {
         return await(method, machineThread.submit(code::get));
     }
 
+    /**
+     * Calls the state machine on this thread, and interrupts it after {@code limit}. A result that
+     * it returns anyway counts.
+     */
+    <T> T callMachineInline(String method, Duration limit, Supplier<T> code) {
+        InterruptDeadline deadline = InterruptDeadline.start(limit);
+        try {
+            return code.get();
+        } catch (RuntimeException thrown) {
+            if (deadline.hasExpired()) {
+                IOException reason =
+                        timedOut(
+                                "%s did not return within %d ms, and was interrupted; set stateMachineTimeout if it needs longer"
+                                        .formatted(method, limit.toMillis()));
+                reason.addSuppressed(thrown);
+                aborted = new AbortedException(reason);
+            }
+            throwIfAborted(); // An interrupt fails the machine's own I/O.
+            throw thrown;
+        } finally {
+            deadline.cancel();
+        }
+    }
+
+    private IOException timedOut(String what) {
+        return new IOException(
+                name + " timed out: " + what, new RaftException(FailureReason.TIMED_OUT, what));
+    }
+
     private <T> T await(String method, Future<T> result) {
         IOException reason;
         try {
@@ -119,10 +148,7 @@ final class BlockingCall {
             String what =
                     "%s did not return within %d ms, and still runs on the thread jangada-machine-call"
                             .formatted(method, timeout.toMillis());
-            reason =
-                    new IOException(
-                            name + " timed out: " + what,
-                            new RaftException(FailureReason.TIMED_OUT, what));
+            reason = timedOut(what);
         }
         machineRunning = true;
         aborted = new AbortedException(reason);

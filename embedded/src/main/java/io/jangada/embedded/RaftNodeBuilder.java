@@ -69,6 +69,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable Duration requestTimeout;
     private Duration joinTimeout = Duration.ofSeconds(30);
     private @Nullable Duration stateMachineTimeout;
+    private Duration inlineOpenTimeout = Duration.ofHours(1);
     private Duration closeTimeout = Duration.ofSeconds(20);
     private int maxClusterVersion = DEFAULT_CLUSTER_VERSION;
     private int commandBytesMax = 4 << 20;
@@ -168,10 +169,17 @@ public final class RaftNodeBuilder<R> {
      * wait, and the call keeps running.
      *
      * <p>Once this is set, it also limits {@link DurableStateMachine#open}, which then runs on
-     * another thread instead of the caller of {@link #start}.
+     * another thread instead of the caller of {@link #start}. Otherwise {@code open} is interrupted
+     * after an hour.
      */
     public RaftNodeBuilder<R> stateMachineTimeout(Duration timeout) {
         this.stateMachineTimeout = Arguments.requireDuration("stateMachineTimeout", timeout);
+        return this;
+    }
+
+    /** For tests, which cannot wait an hour. */
+    RaftNodeBuilder<R> inlineOpenTimeout(Duration timeout) {
+        this.inlineOpenTimeout = timeout;
         return this;
     }
 
@@ -395,12 +403,8 @@ public final class RaftNodeBuilder<R> {
         if (stateMachineTimeout != null) {
             return call.callMachine("DurableStateMachine.open", durable::open);
         }
-        try {
-            return durable.open();
-        } catch (RuntimeException thrown) {
-            call.throwIfAborted(); // An interrupt fails the machine's own I/O.
-            throw thrown;
-        }
+        // Released programs may hold a lock or a thread-local value that open needs.
+        return call.callMachineInline("DurableStateMachine.open", inlineOpenTimeout, durable::open);
     }
 
     /**

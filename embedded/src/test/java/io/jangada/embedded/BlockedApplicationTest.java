@@ -329,4 +329,43 @@ class BlockedApplicationTest extends ClusterTestBase {
             }
         }
     }
+
+    /** Returns a builder whose machine stays in {@code open} until it is interrupted. */
+    private RaftNodeBuilder<Long> slowToOpen(Runnable onInterrupt) {
+        Thread caller = Thread.currentThread();
+        HookedMachine machine =
+                new HookedMachine.Durable(
+                        root.resolve("sum"),
+                        code -> {
+                            if (code.equals("open")) {
+                                assertThat(Thread.currentThread()).isSameAs(caller);
+                                TestCluster.await("open is interrupted", caller::isInterrupted);
+                                onInterrupt.run();
+                            }
+                        });
+        return patient(machine).inlineOpenTimeout(SHORT);
+    }
+
+    @Test
+    void openOnTheCallingThreadTimesOut() throws IOException {
+        prepare(true);
+        RaftNodeBuilder<Long> builder =
+                slowToOpen(() -> {
+                    throw new IllegalStateException("interrupted");
+                });
+
+        assertThatThrownBy(builder::start)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("did not return within 250 ms");
+        assertThat(Thread.interrupted()).isFalse();
+        assertSumAfterRestart(true, 1);
+    }
+
+    @Test
+    void openThatFinishesAfterItsDeadlineStartsTheMember() throws IOException {
+        RaftNode<Long> node = cluster.start(slowToOpen(() -> {}));
+
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(node.propose(Counter.add(1)).join().orElseThrow()).isOne();
+    }
 }
