@@ -70,6 +70,15 @@ final class UnreadyMemberTest {
             for (String path : List.of(HASH, "/v3/maintenance/snapshot", "/v3/auth/authenticate")) {
                 assertThat(RawCalls.json(member, path, "{}").body()).as(path).contains(BEHIND);
             }
+            assertThat(
+                            unavailable(
+                                    member,
+                                    GO,
+                                    "etcdserverpb.Maintenance/Snapshot",
+                                    "hasleader",
+                                    "false"))
+                    .startsWith(BEHIND)
+                    .contains("which entries are committed", "--force-new-cluster");
         }
     }
 

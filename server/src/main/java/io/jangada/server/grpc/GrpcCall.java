@@ -244,7 +244,8 @@ final class GrpcCall extends ServerCall<Object, Object> {
 
     /** Sends {@link EtcdError#BEHIND} in the form that makes the client try another member. */
     private void finish(Status status, Metadata trailers) {
-        boolean behind = !status.isOk() && EtcdError.BEHIND.text().equals(status.getDescription());
+        String text = status.getDescription();
+        boolean behind = text != null && text.startsWith(EtcdError.BEHIND.text());
         ClientKind client = behind ? context.clientKind() : ClientKind.OTHER;
         if (client == ClientKind.OTHER) {
             writer.close(status, trailers);

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -57,9 +58,13 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
 
     /** Ends the call without starting its service. */
     void reject(EtcdError error) {
+        reject(error.exception().getStatus());
+    }
+
+    void reject(Status status) {
         if (target == null) {
             discard();
-            error.reject(call);
+            call.close(status, new Metadata());
         }
     }
 

@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
@@ -81,7 +82,8 @@ public final class ReadinessGate implements ServerInterceptor {
             return start(call, metadata, next);
         }
         if (decision == Decision.REJECT || !holdPermits.tryAcquire()) {
-            return error().reject(call);
+            call.close(rejection(call, CallContext.current()), new Metadata());
+            return new ServerCall.Listener<>() {};
         }
         HeldCall<Q> held = new HeldCall<>(call);
         hold(call, held, System.nanoTime(), () -> held.resume(() -> start(call, metadata, next)));
@@ -104,7 +106,7 @@ public final class ReadinessGate implements ServerInterceptor {
                     if (decision == Decision.START) {
                         resume.run();
                     } else {
-                        held.reject(error());
+                        held.reject(rejection(call, context));
                     }
                 };
         Future<?> _ =
@@ -143,14 +145,34 @@ public final class ReadinessGate implements ServerInterceptor {
         if (backupOrHash && local.cause() == Cause.UNVERIFIED) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "refusing a backup or hash without a quorum: "
-                            + local.reason()
-                            + "; ask another member, or start this one with --force-new-cluster if"
-                            + " it has the newest log");
+                    "refusing a backup or hash without a quorum: " + withAdvice(local));
         }
         long limitNanos =
                 context.clientKind() == ClientKind.GO ? GO_HOLD_NANOS : readiness.graceNanos();
         return aboutToServe && heldNanos < limitNanos ? Decision.HOLD : Decision.REJECT;
+    }
+
+    /**
+     * An operator asks one member for a backup or a hash, so that error gives the reason. It stays
+     * retriable, because a program may have other endpoints.
+     */
+    private Status rejection(ServerCall<?, ?> call, CallContext context) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        EtcdError error = error();
+        Status status = error.exception().getStatus();
+        Readiness state = readiness.current();
+        if (error != EtcdError.BEHIND || !LocalFallback.isBackupOrHash(method) || state.isReady()) {
+            return status;
+        }
+        Readiness local = fallback.prepare(method, context);
+        String reason = local.cause() == Cause.UNVERIFIED ? withAdvice(local) : state.reason();
+        return status.withDescription(error.text() + ": " + reason);
+    }
+
+    private static String withAdvice(Readiness unverified) {
+        return unverified.reason()
+                + "; ask another member, or start this one with --force-new-cluster if it has the"
+                + " newest log";
     }
 
     private boolean isBackupOfCorruptStore(String method) {
