@@ -116,6 +116,39 @@ final class FullDiskIT {
         }
     }
 
+    @Test
+    void userLogsInAndReadsOnAFullDisk() throws IOException {
+        List<Integer> ports = FreePorts.free(2);
+        List<String> endpoints = List.of("127.0.0.1:" + ports.getFirst());
+        Path ballast = mounted.resolve("ballast");
+        try (TestProcess member = TestProcess.start(folder.resolve("log"), command(ports));
+                Client setup = Client.builder().endpoints(endpoints).build()) {
+            Await.until("it serves", () -> tryPut(setup, 0));
+            Await.until("two segments are preallocated", () -> freeBytes() < 180L * MIB);
+            setup.users().add("root", "secret");
+            setup.users().grantRole("root", "root");
+            setup.users().enable();
+            assertThat(
+                            run(
+                                    "fallocate",
+                                    "-l",
+                                    Long.toString(freeBytes() - 8 * MIB),
+                                    ballast.toString()))
+                    .isZero();
+            member.awaitLine("the disk is full");
+
+            try (Client root =
+                    Client.builder().endpoints(endpoints).user("root", "secret").build()) {
+                assertThat(root.get("key0").map(KeyValue::text)).hasValue(value(0));
+                assertThatThrownBy(() -> root.put("more", "x"))
+                        .hasMessageContaining("database space exceeded");
+
+                Files.delete(ballast);
+                Await.until("written again", () -> tryPut(root, 1));
+            }
+        }
+    }
+
     /** A partial file left by a crash may occupy exactly the space that the member needs. */
     @Test
     void recreatingFileFreesItsSpaceFirst() throws Exception {

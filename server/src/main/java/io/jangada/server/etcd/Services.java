@@ -168,7 +168,11 @@ public final class Services {
                 new RootGate(users.auth(), users.strict(), replica::hasCaughtUp),
                 new UserRateLimiter(users.auth(), users.rate(), System::nanoTime),
                 new AuthenticationInterceptor(
-                        users.auth(), users.tokens(), users.certificates(), replica::read),
+                        users.auth(),
+                        users.tokens(),
+                        users.certificates(),
+                        replica::read,
+                        replica::isDiskFull),
                 new AdminBarrier(replica),
                 new LearnerGate(calls),
                 new RequireLeaderGate(replica, bounds.electionTimeout()),

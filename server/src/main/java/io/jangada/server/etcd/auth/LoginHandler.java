@@ -127,7 +127,8 @@ final class LoginHandler {
                 boolean certain = read != null || executor.replica().readiness().isQuorumLost();
                 throw certain ? refusal : EtcdError.BEHIND.exception();
             }
-            if (read == null) {
+            // A simple token is a log entry, which a member with a full disk cannot propose.
+            if (read == null || (tokens.jwt() == null && executor.replica().isDiskFull())) {
                 issueLocalToken(state);
             } else {
                 issueToken(state);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.security.cert.X509Certificate;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -55,6 +56,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
 
     private final boolean certificateAuth;
     private final Consumer<Consumer<ReadOutcome>> linearizableRead;
+    private final BooleanSupplier diskFull;
 
     /** Resolves the caller on each use, because a token can expire while a stream is open. */
     @FunctionalInterface
@@ -71,11 +73,13 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             Supplier<AuthStore> auth,
             AuthTokens tokens,
             boolean certificateAuth,
-            Consumer<Consumer<ReadOutcome>> linearizableRead) {
+            Consumer<Consumer<ReadOutcome>> linearizableRead,
+            BooleanSupplier diskFull) {
         this.auth = auth;
         this.tokens = tokens;
         this.certificateAuth = certificateAuth;
         this.linearizableRead = linearizableRead;
+        this.diskFull = diskFull;
     }
 
     /**
@@ -133,7 +137,11 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         return next.startCall(call, metadata);
     }
 
-    /** A local token is good for a backup, a hash and the status. Other calls need a new login. */
+    /**
+     * A local token is good for a backup, a hash and the status. Other calls need a new login,
+     * unless a full disk rules out a better token. They then wait for a linearizable read, which
+     * shows whether the password is current.
+     */
     private <Q, A> ServerCall.Listener<Q> startWithLocalToken(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next, String token) {
         CallContext context = CallContext.current();
@@ -145,6 +153,10 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                         || ignoresToken(call))) {
             context.callerSource = source;
             return next.startCall(call, metadata);
+        }
+        if (issuedHere && diskFull.getAsBoolean() && !isServedWithoutCaller(method)) {
+            context.callerSource = source;
+            return startOnceConfirmed(call, metadata, next, source);
         }
         context.callerSource = () -> null;
         if (context.clientKind() == ClientKind.GO && !method.getType().clientSendsOneMessage()) {
@@ -167,6 +179,31 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                             : EtcdError.INVALID_TOKEN;
             held.onEventLoop(() -> held.reject(error));
         });
+        return held;
+    }
+
+    /** A watch stream opens with any token too, but its create requests need a caller. */
+    private static boolean isServedWithoutCaller(MethodDescriptor<?, ?> method) {
+        return OPEN_METHODS.contains(method.getFullMethodName())
+                && method.getType().clientSendsOneMessage();
+    }
+
+    private <Q, A> ServerCall.Listener<Q> startOnceConfirmed(
+            ServerCall<Q, A> call,
+            Metadata metadata,
+            ServerCallHandler<Q, A> next,
+            CallerSource source) {
+        HeldCall<Q> held = new HeldCall<>(call);
+        linearizableRead.accept(outcome ->
+                held.onEventLoop(() -> {
+                    if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
+                        held.reject(EtcdError.of(reason));
+                    } else if (source.caller() == null) {
+                        held.reject(EtcdError.INVALID_TOKEN);
+                    } else {
+                        held.resume(() -> next.startCall(call, metadata));
+                    }
+                }));
         return held;
     }
 

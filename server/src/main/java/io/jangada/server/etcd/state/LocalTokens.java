@@ -17,9 +17,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The tokens of logins without a quorum. The password was checked against users that may be stale,
- * so only this process accepts such a token, and only while the user has that password. A token is
- * signed with a key in memory, so none is stored. Thread-safe.
+ * The tokens of logins without a quorum or on a full disk. The password was checked against users
+ * that may be stale, so only this process accepts such a token, and only while the user has that
+ * password. A token is signed with a key in memory, so none is stored. Thread-safe.
  */
 public final class LocalTokens {
     private static final String PREFIX = "local:";

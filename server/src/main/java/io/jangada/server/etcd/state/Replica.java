@@ -372,6 +372,11 @@ public final class Replica {
                 || (engine != null && engine.isDiskFull());
     }
 
+    /** Returns whether this member rejects every proposal for lack of disk space. */
+    public boolean isDiskFull() {
+        return node.isDiskFull();
+    }
+
     static boolean isOverQuota(Store store, long quotaBytes) {
         // Below nine tenths of the quota the next write is accepted, for example after a restart
         // with a larger quota.

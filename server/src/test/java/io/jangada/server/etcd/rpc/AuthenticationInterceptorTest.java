@@ -33,8 +33,10 @@ final class AuthenticationInterceptorTest {
     private final AuthStore auth = new AuthStore(AuthStore.State.INITIAL);
     private final AuthTokens tokens = new AuthTokens(() -> auth, null, Duration.ofMinutes(5));
     private final ArrayDeque<Consumer<ReadOutcome>> pendingReads = new ArrayDeque<>();
+    private boolean diskFull;
     private final AuthenticationInterceptor authentication =
-            new AuthenticationInterceptor(() -> auth, tokens, false, pendingReads::add);
+            new AuthenticationInterceptor(
+                    () -> auth, tokens, false, pendingReads::add, () -> diskFull);
     private final FakeServerCall call = new FakeServerCall();
     private ReadOutcome read = new ReadOutcome.Ready(7);
 
@@ -112,6 +114,26 @@ final class AuthenticationInterceptorTest {
                 .extracting(Status::getCode)
                 .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(serviceEvents).isEmpty();
+    }
+
+    @Test
+    void localTokenReadsOnlyOnAFullDiskAndWithAConfirmedPassword() throws Exception {
+        String token = tokens.local().issue("root", "hash");
+        callWithToken(token, () -> {});
+        assertThat(serviceEvents).as("with room").isEmpty();
+
+        diskFull = true;
+        read = new ReadOutcome.Refused(Reason.TIMED_OUT);
+        callWithToken(token, () -> {});
+        assertThat(serviceEvents).as("without a quorum").isEmpty();
+
+        read = new ReadOutcome.Ready(7);
+        callWithToken(token, () -> {});
+        assertThat(serviceEvents).containsExactly("root", "ready");
+
+        serviceEvents.clear();
+        callWithToken(token, () -> auth.apply(new AuthCommand.ChangePassword("root", "new")));
+        assertThat(serviceEvents).as("with an old password").isEmpty();
     }
 
     private final class RecordingListener extends ServerCall.Listener<RangeRequest> {
