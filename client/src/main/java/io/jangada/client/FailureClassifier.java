@@ -57,7 +57,10 @@ final class FailureClassifier {
         }
         return switch (status.getCode()) {
             case UNAVAILABLE ->
-                    connectionLost(sent && !MEMBER_BEHIND.equals(status.getDescription()));
+                    connectionLost(
+                            sent
+                                    && !String.valueOf(status.getDescription())
+                                            .startsWith(MEMBER_BEHIND));
             case DEADLINE_EXCEEDED -> sent ? Failure.SLOW : Failure.NOT_SENT;
             case RESOURCE_EXHAUSTED -> classifyResourceExhausted(status, sent);
             case INVALID_ARGUMENT,

@@ -33,6 +33,8 @@ final class FailureClassifierTest {
     void laggingMemberRejectionCountsAsNotSent() {
         String text = "etcdserver: this member is behind, nothing was done";
         assertThat(classify(Status.UNAVAILABLE, text, true)).isEqualTo(Failure.NOT_SENT);
+        assertThat(classify(Status.UNAVAILABLE, text + ": no leader is known", true))
+                .isEqualTo(Failure.NOT_SENT);
         assertThat(classify(Status.UNAVAILABLE, "etcdserver: server stopped", true))
                 .isEqualTo(Failure.UNAVAILABLE);
     }
