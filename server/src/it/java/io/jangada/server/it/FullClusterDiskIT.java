@@ -70,6 +70,25 @@ final class FullClusterDiskIT {
         }
     }
 
+    @Test
+    void etcdctlAvoidsAFollowerWhoseDiskIsFull() {
+        TestProcess.require("etcdctl");
+        int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
+        DISKS.fill(victim, 0);
+        Await.until("it rejects writes", () -> !tryPut(victim));
+        String all =
+                String.join(",", CLUSTER.endpoint(0), CLUSTER.endpoint(1), CLUSTER.endpoint(2));
+        for (int i = 0; i < 20; i++) {
+            assertThat(
+                            new Etcdctl(CLUSTER)
+                                    .runAt(all, "--command-timeout=30s", "put", "k", "v")
+                                    .status())
+                    .isZero();
+        }
+        DISKS.free(victim);
+        awaitWritable(victim);
+    }
+
     /** The leader keeps sending entries, until RocksDB itself runs out of space in a flush. */
     @Test
     void followerSurvivesAFlushThatDoesNotFit() {

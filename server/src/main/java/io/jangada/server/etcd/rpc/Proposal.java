@@ -62,9 +62,13 @@ final class Proposal {
         return call;
     }
 
-    /** Ends the call without proposing. */
+    /** Ends the call without effect. The clients that can move on from a full disk are told to. */
     void fail(EtcdError error) {
-        out.onError(error.exception());
+        boolean tryElsewhere =
+                error == EtcdError.NO_SPACE
+                        && call.clientKind() != ClientKind.OTHER
+                        && replica.readiness().isFullFollower();
+        out.onError((tryElsewhere ? EtcdError.BEHIND : error).exception());
     }
 
     void fail(io.grpc.Status status) {

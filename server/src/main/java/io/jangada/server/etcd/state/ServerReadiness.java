@@ -4,6 +4,7 @@ import io.jangada.database.consistency.StoreTrust;
 import io.jangada.node.Node;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.raft.Status;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -74,7 +75,15 @@ public final class ServerReadiness {
 
     /** Whether this member rejects writes at once, so that clients are better off elsewhere. */
     public boolean turnsClientsAway() {
-        return !admitsCalls() || node.readiness().cause() == Cause.BEHIND;
+        return !admitsCalls() || node.readiness().cause() == Cause.BEHIND || isFullFollower();
+    }
+
+    /** Whether this member's disk is full while another leads, which has room if any member has. */
+    public boolean isFullFollower() {
+        Status status = node.status();
+        return node.isDiskFull()
+                && status.leader() != null
+                && !status.self().equals(status.leader());
     }
 
     /** Like {@link #current}, and notes since when it holds. One thread calls it regularly. */
