@@ -118,6 +118,9 @@ public final class JsonGateway implements RouteHandler {
             ServerMethodDefinition<?, ?> method,
             Metadata metadata,
             JsonResponseSink out) {
+        if (!method.getMethodDescriptor().getType().serverSendsOneMessage()) {
+            exchange.allowPauses();
+        }
         JsonRequestReader.start(
                 exchange, source, asProtobufMethod(method), metadata, out, messageBytesMax);
     }

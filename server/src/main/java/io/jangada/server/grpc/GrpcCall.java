@@ -85,6 +85,9 @@ final class GrpcCall extends ServerCall<Object, Object> {
     void start() {
         exchange.body().read(reader);
         exchange.whenEnded(this::onEnded);
+        if (!singleResponse) {
+            exchange.allowPauses();
+        }
         starting = true;
         runService(() -> {
             Metadata metadata = GrpcHeaders.toMetadata(exchange.headers());

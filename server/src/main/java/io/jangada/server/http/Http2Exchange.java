@@ -9,6 +9,8 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.Future;
 
+import java.util.concurrent.TimeUnit;
+
 /** An exchange on one HTTP/2 stream. It ends when the stream closes. */
 final class Http2Exchange extends HttpExchange {
     private final Http2Handler http2;
@@ -49,7 +51,13 @@ final class Http2Exchange extends HttpExchange {
 
     @Override
     Future<?> sendData(ByteBuf data, boolean last) {
-        return http2.encoder().writeData(context, stream.id(), data, 0, last, context.newPromise());
+        return output.slicer.writeSliced(
+                data, output, (slice, end) -> sendSlice(slice, end && last));
+    }
+
+    private Future<?> sendSlice(ByteBuf slice, boolean last) {
+        return http2.encoder()
+                .writeData(context, stream.id(), slice, 0, last, context.newPromise());
     }
 
     /** Tells a client that is still sending to stop, as in RFC 9113, section 8.1. */
@@ -65,9 +73,26 @@ final class Http2Exchange extends HttpExchange {
         }
     }
 
+    /** After this code etcd's clients resume a watch and repeat no write. CANCEL ends a watch. */
     @Override
     void sendReset() {
-        reset(Http2Error.CANCEL);
+        reset(Http2Error.INTERNAL_ERROR);
+        closeUnlessSocketIsRead();
+    }
+
+    /** The stream keeps its memory until the socket has taken the reset. */
+    private void closeUnlessSocketIsRead() {
+        long sentBefore = output.slicer.sentBytes();
+        Runnable check =
+                () -> {
+                    if (output.slicer.sentBytes() == sentBefore) {
+                        closeConnection();
+                    } else {
+                        closeUnlessSocketIsRead();
+                    }
+                };
+        Future<?> timer = eventLoop().schedule(check, Transfer.STEP_SECONDS_MAX, TimeUnit.SECONDS);
+        whenEnded(() -> timer.cancel(false));
     }
 
     @Override

@@ -36,6 +36,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     final ClientConnection connection;
     final RequestBody body;
+    final ResponseOutput output;
     private final CallMemory memory;
 
     private final Http2Headers headers;
@@ -56,6 +57,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
                         heapBytesOf(headers),
                         () -> VitalRoutes.contains(target()));
         this.body = new RequestBody(this);
+        this.output = new ResponseOutput(this);
     }
 
     /** A header is kept as it has arrived, and again as gRPC's metadata. */
@@ -151,6 +153,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
                 });
     }
 
+    /** Marks the response as a stream, whose client may pause; see {@link ResponseOutput}. */
+    public final void allowPauses() {
+        output.allowPauses();
+    }
+
     /** Adds a header to whichever response follows. */
     public final void addResponseHeader(CharSequence name, String value) {
         if (extraResponseHeaders == null) {
@@ -185,7 +192,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         }
         Http2Headers extra = extraResponseHeaders;
         extraResponseHeaders = null;
-        afterWrite(sendHeaders(extra == null ? response : extra.add(response), last), last);
+        Future<?> written = sendHeaders(extra == null ? response : extra.add(response), last);
+        if (last) {
+            output.track(written, 0);
+        }
+        afterWrite(written, last);
     }
 
     /**
@@ -200,7 +211,9 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         if (isHead()) {
             data.skipBytes(data.readableBytes());
         }
+        int bytes = data.readableBytes();
         Future<?> written = sendData(data, last);
+        output.track(written, bytes);
         afterWrite(written, last);
         return written;
     }

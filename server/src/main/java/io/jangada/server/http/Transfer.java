@@ -7,7 +7,7 @@ import io.jangada.server.memory.CallMemory;
  * that stalls loses its call. Owned by the connection's event loop.
  */
 public final class Transfer {
-    /** How long a transfer may move nothing. */
+    /** How long a request may move nothing. */
     public static final int IDLE_SECONDS_MAX = 30;
 
     /** How long it may take for one step while other calls lack the memory that it holds. */
@@ -19,6 +19,8 @@ public final class Transfer {
     private final StallMonitor monitor;
     private final CallMemory memory;
     private final Runnable onStalled;
+    private int idleSecondsMax = IDLE_SECONDS_MAX;
+    private long stepBytesMax = Long.MAX_VALUE;
     private boolean running;
     private int idleSeconds;
     private int stepSeconds;
@@ -28,6 +30,12 @@ public final class Transfer {
         this.monitor = monitor;
         this.memory = memory;
         this.onStalled = onStalled;
+    }
+
+    /** Replaces the limits of a request. */
+    void setLimits(int newIdleSecondsMax, long newStepBytesMax) {
+        idleSecondsMax = newIdleSecondsMax;
+        stepBytesMax = newStepBytesMax;
     }
 
     /** Starts or continues to wait for the client. Idempotent. */
@@ -54,21 +62,27 @@ public final class Transfer {
         }
     }
 
+    /** Stops, and gives the client its full time again at the next start. */
+    void complete() {
+        stop();
+        idleSeconds = 0;
+        stepSeconds = 0;
+        stepBytes = 0;
+    }
+
     /** Seconds are counted, not measured, so that a pause of the member is no client's stall. */
     void onSecondPassed() {
-        if (stepBytes > memory.bytes() / STEPS) {
+        if (stepBytes >= stepBytesMax || stepBytes > memory.bytes() / STEPS) {
             stepBytes = 0;
             stepSeconds = 0;
         }
         idleSeconds++;
         stepSeconds++;
         boolean stalled =
-                idleSeconds > IDLE_SECONDS_MAX
+                idleSeconds > idleSecondsMax
                         || (stepSeconds > STEP_SECONDS_MAX && memory.isContended());
         if (running && stalled) {
-            stop();
-            idleSeconds = 0;
-            stepSeconds = 0;
+            complete();
             onStalled.run();
         }
     }

@@ -37,6 +37,7 @@ public final class WebSocket implements RequestSource {
 
     private final ClientConnection connection;
     private final Channel channel;
+    private final ResponseOutput output;
     private final WebSocketFrameReader frames;
 
     /** All bytes after the upgrade request. */
@@ -52,6 +53,7 @@ public final class WebSocket implements RequestSource {
     private WebSocket(HttpExchange exchange, int frameBytesMax) {
         this.connection = exchange.connection;
         this.channel = connection.channel;
+        this.output = exchange.output;
         this.frames = new WebSocketFrameReader(frameBytesMax, new FrameListener());
         this.input = new RequestBody(exchange);
         input.read(new InputListener());
@@ -165,7 +167,10 @@ public final class WebSocket implements RequestSource {
 
     private ChannelFuture write(WebSocketFrame frame) {
         connection.scheduleFlush();
-        return channel.write(frame);
+        int bytes = frame.content().readableBytes();
+        ChannelFuture written = channel.write(frame);
+        output.track(written, bytes);
+        return written;
     }
 
     private final class InputHandler extends SimpleChannelInboundHandler<ByteBuf>

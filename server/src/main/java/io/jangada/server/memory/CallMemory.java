@@ -46,6 +46,7 @@ public final class CallMemory {
     private @Nullable Reservation backlog;
     private @Nullable Reservation upload;
     private @Nullable Reservation request;
+    private @Nullable Reservation unsent;
 
     /**
      * @param headerBytes the heap of the request's headers
@@ -166,6 +167,33 @@ public final class CallMemory {
         if (request != null) {
             request.clear();
         }
+    }
+
+    /**
+     * Charges what waits for the socket, as far as the call has not reserved it as a response or as
+     * events. Only the call's transport does so, on the event loop.
+     */
+    public void setUnsentBytes(long bytes) {
+        long charged = unsent == null ? 0 : unsent.bytes();
+        long uncovered =
+                bytes <= INCLUDED_BYTES ? 0 : Math.max(0, bytes - (outputBytes() - charged));
+        if (uncovered != charged) {
+            if (unsent == null) {
+                unsent = newReservation(MemoryKind.RESPONSES);
+            }
+            unsent.forceResize(uncovered);
+        }
+    }
+
+    private synchronized long outputBytes() {
+        long bytes = 0;
+        for (Reservation reservation : reservations) {
+            MemoryKind kind = reservation.lane.kind;
+            if (kind == MemoryKind.RESPONSES || kind == MemoryKind.EVENTS) {
+                bytes += reservation.bytes();
+            }
+        }
+        return bytes;
     }
 
     /**
