@@ -20,17 +20,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * One founder starts late. Later a majority of the founders restarts on empty disks, again and
- * again, until the operator mounts their own disks. Checks B4 and V5.
+ * One founder starts late, and the others may restart right after their first election. Later a
+ * majority of the founders restarts on empty disks, again and again, until the operator mounts
+ * their own disks. Checks B4 and V5, and starts the {@link SecondFoundings}.
  *
  * <p>An empty disk runs the product's guards and sends hellos, but no member: where the accident
  * cannot be detected, a second history would rightly break every other invariant.
  */
 final class FoundingAccidents implements Extension {
     private static final int VOTERS_MIN = 3;
-    private static final int LATE_ELECTION_TIMEOUTS = 12;
+    private static final int LATE_ELECTION_TIMEOUTS = 16;
     private static final int LOST_ELECTION_TIMEOUTS = 8;
     private static final double RESTARTS = 0.05;
+    private static final double EARLY_RESTARTS = 0.5;
     private static final double HELLOS_DELAYED = 0.5;
 
     private final World<?> world;
@@ -42,6 +44,9 @@ final class FoundingAccidents implements Extension {
 
     /** When a leader was first seen; 0 before. */
     private long foundedAt;
+
+    private boolean restartsEarly;
+    private boolean historiesMet;
 
     FoundingAccidents(World<?> world) {
         this.world = world;
@@ -63,6 +68,7 @@ final class FoundingAccidents implements Extension {
         SimHost<?> host = founders.getFirst();
         host.crash();
         late = host;
+        restartsEarly = world.choice("early restart").happens(EARLY_RESTARTS);
         world.eventQueue()
                 .after(
                         Math.min(third, LATE_ELECTION_TIMEOUTS * electionTimeout()),
@@ -92,6 +98,35 @@ final class FoundingAccidents implements Extension {
         }
         if (foundedAt == 0 && from.isLeader()) {
             foundedAt = now();
+            if (restartsEarly) {
+                restartsEarly = false;
+                world.eventQueue()
+                        .after(
+                                choice.spread(1, world.setup().core().heartbeat()),
+                                this::restartFounders);
+            }
+        }
+        return true;
+    }
+
+    private void restartFounders() {
+        world.coverage().count("founders restarted after their first election");
+        foundedAt = 0;
+        for (SimHost<?> host : founders) {
+            if (host.isUp()) {
+                host.crashAndRestart(false, world.setup().core().heartbeat());
+            }
+        }
+    }
+
+    @Override
+    public boolean onArrival(SimHost<?> from, SimHost<?> to, Frame frame) {
+        if (late != null
+                && !historiesMet
+                && to.isLeader()
+                && frame.message() instanceof Message.AppendAccepted) {
+            historiesMet = true;
+            new SecondFoundings(world, handshakes()).foundWithout(to, from, late);
         }
         return true;
     }
@@ -100,7 +135,7 @@ final class FoundingAccidents implements Extension {
         boolean undisturbed =
                 !world.setup().changes()
                         && world.faults().stream().allMatch(fault -> fault.at() > now());
-        if (undisturbed && foundedAt > 0 && now() - foundedAt > 4 * electionTimeout()) {
+        if (undisturbed && foundedAt > 0 && now() - foundedAt > 5 * electionTimeout()) {
             world.coverage().count("cluster founded without a founder");
             if (founders.stream()
                     .map(SimHost::member)
@@ -131,6 +166,8 @@ final class FoundingAccidents implements Extension {
                 new EmptyFounder(victim, survivors, now() + lostNanos).round();
             }
         }
+        new SecondFoundings(world, handshakes())
+                .startAlone(victims.getFirst(), survivors.getLast());
         // The operator stops a survivor, as the first step of forcing a new cluster.
         world.eventQueue()
                 .after(

@@ -28,7 +28,7 @@ public enum Variant {
     /** See {@link FoundingAccidents}. */
     FOUNDING,
 
-    /** See {@link ApplyStalls}. */
+    /** See {@link ApplyStalls} and {@link PriorityReturns}. */
     APPLY_STALL,
 
     /** See {@link LogDamageInjector}. */
@@ -51,7 +51,10 @@ public enum Variant {
             case ROLLING_UPGRADE -> RollingUpgrade.complete(world);
             case FOUNDING -> new FoundingAccidents(world);
             case DISK_ROLLBACK -> new DiskRollbacks(world);
-            case APPLY_STALL -> new ApplyStalls<>(world);
+            case APPLY_STALL ->
+                    PriorityReturns.isDrawn(world)
+                            ? new PriorityReturns(world)
+                            : new ApplyStalls<>(world);
             case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
             case SNAPSHOT_FAILURE -> new SnapshotFailures(world);
             case STORE_DAMAGE -> new StoreDamageInjector(world);

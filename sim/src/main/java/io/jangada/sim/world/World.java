@@ -114,6 +114,7 @@ public final class World<R> {
     private Witness witness = Witness.NONE;
     private final Features<R> features = new Features<>(this);
     private final List<Extension> extensions = new ArrayList<>();
+    private @Nullable ServerId preferred;
     private boolean clientsUseLeases = true;
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
@@ -458,7 +459,12 @@ public final class World<R> {
                 shipped.requestTimeout(),
                 0,
                 setup.snapshots(),
-                of -> setup.changes() ? (int) (of.value() % 4) : 0);
+                of -> setup.changes() ? (int) (of.value() % 4) : of.equals(preferred) ? 1 : 0);
+    }
+
+    /** Gives a member the highest leadership priority, in a run without membership changes. */
+    void prefer(ServerId member) {
+        preferred = member;
     }
 
     void boot(SimHost<R> host, Identity identity) throws IOException {
