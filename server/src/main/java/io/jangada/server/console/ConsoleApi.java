@@ -22,7 +22,7 @@ import java.util.Objects;
  */
 public final class ConsoleApi {
     /** The calls that are the JSON gateway's own, by their paths below {@code /v3/}. */
-    private static final List<String> GATEWAY_CALLS =
+    static final List<String> GATEWAY_CALLS =
             List.of(
                     "auth/authenticate",
                     "kv/range",
@@ -36,6 +36,10 @@ public final class ConsoleApi {
                     "maintenance/alarm",
                     "maintenance/snapshot",
                     "maintenance/transfer-leadership");
+
+    /** The console's own calls, each with its equivalent in the API. */
+    static final Map<String, MethodDescriptor<?, ?>> OWN_CALLS =
+            Map.of("state", MaintenanceGrpc.getStatusMethod(), "keys", KVGrpc.getRangeMethod());
 
     private ConsoleApi() {}
 
@@ -56,12 +60,12 @@ public final class ConsoleApi {
         ClusterStateReader state = new ClusterStateReader(sources, services, gatewayEnabled);
         methods.put(
                 ConsoleRoutes.API_PATH + "state",
-                services.intercept(checkedAs(MaintenanceGrpc.getStatusMethod(), state::read)));
+                services.intercept(ownCall("state", state::read)));
         if (gatewayEnabled) {
             KeyPager pager = new KeyPager(services.executor(), services.guard());
             methods.put(
                     ConsoleRoutes.API_PATH + "keys",
-                    services.intercept(checkedAs(KVGrpc.getRangeMethod(), pager::read)));
+                    services.intercept(ownCall("keys", pager::read)));
             for (String call : GATEWAY_CALLS) {
                 methods.put(
                         ConsoleRoutes.API_PATH + call,
@@ -75,8 +79,9 @@ public final class ConsoleApi {
      * Gives a call of the console the name of its equivalent in the API. The interceptors decide by
      * that name, so they check and count the two alike.
      */
-    private static ServerMethodDefinition<Struct, Struct> checkedAs(
-            MethodDescriptor<?, ?> equivalent, ServerCalls.UnaryMethod<Struct, Struct> call) {
+    private static ServerMethodDefinition<Struct, Struct> ownCall(
+            String name, ServerCalls.UnaryMethod<Struct, Struct> call) {
+        MethodDescriptor<?, ?> equivalent = Objects.requireNonNull(OWN_CALLS.get(name), name);
         MethodDescriptor.Marshaller<Struct> marshaller =
                 ProtoUtils.marshaller(Struct.getDefaultInstance());
         return ServerMethodDefinition.create(
