@@ -2,18 +2,27 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.jangada.api.etcdserverpb.AuthGrpc;
+import io.jangada.api.etcdserverpb.AuthenticateRequest;
+import io.jangada.api.etcdserverpb.WatchCreateRequest;
+import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.client.Users;
-import io.jangada.client.Watch;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** The rate limit of a user applies across reconnects, and root is exempt. */
 final class UserRateTest {
@@ -35,24 +44,30 @@ final class UserRateTest {
         }
     }
 
-    /** Otherwise each rejected stream would hold memory for as long as the member runs. */
     @Test
-    void rejectedStreamIsReleased(@TempDir Path directory) throws Exception {
+    void streamBeyondTheRateIsSlowedAndNotEnded(@TempDir Path directory) throws Exception {
         try (TestMember member =
                 TestMember.start(
                         directory, "--user-requests-per-second=" + RATE, "--bcrypt-cost=4")) {
-            String endpoint = endpointWithUsers(member);
-            try (Client client =
-                    Client.builder().endpoints(List.of(endpoint)).user("ana", "a").build()) {
-                for (int i = 0; i < RATE + 3; i++) {
-                    client.watch(Watch.of(Range.key("a"))).close(); // Retries until it is accepted.
-                }
+            String _ = endpointWithUsers(member);
+            var login = AuthenticateRequest.newBuilder().setName("ana").setPassword("a").build();
+            Metadata token = new Metadata();
+            token.put(
+                    Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                    AuthGrpc.newBlockingStub(member.channel()).authenticate(login).getToken());
+            long startNanos = System.nanoTime();
+            var stream =
+                    WatchGrpc.newBlockingV2Stub(member.channel())
+                            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+                            .watch();
+            var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
+            for (int i = 0; i < 3 * RATE; i++) {
+                stream.write(WatchRequest.newBuilder().setCreateRequest(create).build());
+                assertThat(stream.read(1, TimeUnit.MINUTES).getWatchId()).isEqualTo(i);
             }
-            MetricsScrape.await(
-                    member,
-                    "grpc_server_handled_total{grpc_code=\"ResourceExhausted\",grpc_method=\"Watch\","
-                        + "grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"}",
-                    refused -> refused > 0);
+            // A stream may use the allowance of two seconds at once.
+            assertThat(System.nanoTime() - startNanos).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
+            stream.cancel("done", null);
             MetricsScrape.await(member, "etcd_debugging_mvcc_watch_stream_total", 0);
         }
     }

@@ -2,16 +2,19 @@ package io.jangada.server.etcd.rpc;
 
 import com.google.protobuf.MessageLite;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -19,8 +22,32 @@ import java.util.function.Supplier;
 /**
  * Limits the rate of requests and bytes per user on this member, across all of the user's
  * connections. Root is exempt, and there is no limit while authentication is disabled.
+ *
+ * <p>A single request beyond the rate is refused. A stream of requests carries other work, so it is
+ * read more slowly instead.
  */
 public final class UserRateLimiter implements ServerInterceptor {
+    /** The mean time after which a stream asks for its turn again. */
+    private static final long RETRY_MILLIS = 100;
+
+    /** The size of a renewal with the longest lease ID. */
+    private static final int RENEWAL_BYTES_MAX = 11;
+
+    /** Each priority may overdraw the bucket further, so that a lower one cannot starve it. */
+    enum Priority {
+        CALL(0),
+        STREAM(1),
+
+        /** Does not wait for bytes either: one large put can use up those of many seconds. */
+        RENEWAL(2);
+
+        private final int overdraftSeconds;
+
+        Priority(int overdraftSeconds) {
+            this.overdraftSeconds = overdraftSeconds;
+        }
+    }
+
     private final Supplier<AuthStore> auth;
     private final Rate rate;
     private final LongSupplier clock;
@@ -53,10 +80,17 @@ public final class UserRateLimiter implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String user = AuthenticationInterceptor.caller(CallContext.current()).name();
-        ServerCall.Listener<Q> listener = next.startCall(call, metadata);
         if (rate.isUnlimited() || user.equals(AuthStore.ROOT) || !isKnown(user)) {
-            return listener;
+            return next.startCall(call, metadata);
         }
+        if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+            return new PacedCall<>(call, bucketOf(user)).start(next, metadata);
+        }
+        return refuseBeyondRate(call, next.startCall(call, metadata), user);
+    }
+
+    private <Q> ServerCall.Listener<Q> refuseBeyondRate(
+            ServerCall<Q, ?> call, ServerCall.Listener<Q> listener, String user) {
         return new SimpleForwardingServerCallListener<>(listener) {
             private boolean rejected;
 
@@ -70,7 +104,6 @@ public final class UserRateLimiter implements ServerInterceptor {
                 } else {
                     rejected = true;
                     call.close(EtcdError.TOO_MANY_REQUESTS.exception().getStatus(), new Metadata());
-                    // Otherwise the service would keep a stream running without a client.
                     super.onCancel();
                 }
             }
@@ -98,6 +131,68 @@ public final class UserRateLimiter implements ServerInterceptor {
         };
     }
 
+    /**
+     * Pays for each request before it asks the transport for it, so that no request waits here.
+     * Owned by the call's event loop.
+     */
+    private static final class PacedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final CallContext context = CallContext.current();
+        private final TokenBucket bucket;
+        private Priority priority;
+        private int unpaidDemand;
+        private int paidDemand;
+        private boolean retryScheduled;
+
+        private PacedCall(ServerCall<Q, A> call, TokenBucket bucket) {
+            super(call);
+            this.bucket = bucket;
+            boolean renews =
+                    LeaseGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+            this.priority = renews ? Priority.RENEWAL : Priority.STREAM;
+        }
+
+        private ServerCall.Listener<Q> start(ServerCallHandler<Q, A> next, Metadata metadata) {
+            context.whenEnded(() -> bucket.charge(-paidDemand, 0));
+            return new SimpleForwardingServerCallListener<>(next.startCall(this, metadata)) {
+                @Override
+                public void onMessage(Q request) {
+                    int bytes = ((MessageLite) request).getSerializedSize();
+                    if (bytes > RENEWAL_BYTES_MAX) {
+                        priority = Priority.STREAM;
+                    }
+                    paidDemand--;
+                    bucket.charge(0, bytes);
+                    super.onMessage(request);
+                }
+            };
+        }
+
+        @Override
+        public void request(int messages) {
+            unpaidDemand += messages;
+            while (unpaidDemand > 0 && !retryScheduled && !context.hasEnded()) {
+                if (bucket.tryAcquire(0, priority)) {
+                    unpaidDemand--;
+                    paidDemand++;
+                    super.request(1);
+                } else {
+                    retryScheduled = true;
+                    // At random, so that the same stream does not always come first.
+                    long millis =
+                            RETRY_MILLIS / 2 + ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
+                    var _ =
+                            context.eventLoop()
+                                    .schedule(this::retry, millis, TimeUnit.MILLISECONDS);
+                }
+            }
+        }
+
+        private void retry() {
+            retryScheduled = false;
+            request(0);
+        }
+    }
+
     private boolean isKnown(String user) {
         AuthStore.State state = auth.get().state();
         return state.enabled() && state.users().containsKey(user);
@@ -105,15 +200,18 @@ public final class UserRateLimiter implements ServerInterceptor {
 
     /** Returns whether the user may send a request of this size now, and charges it if so. */
     boolean tryAcquire(String user, long bytes) {
-        return buckets.computeIfAbsent(user, _ -> new TokenBucket(clock.getAsLong()))
-                .tryAcquire(bytes);
+        return bucketOf(user).tryAcquire(bytes, Priority.CALL);
+    }
+
+    TokenBucket bucketOf(String user) {
+        return buckets.computeIfAbsent(user, _ -> new TokenBucket(clock.getAsLong()));
     }
 
     /**
      * A user's token bucket, which holds one second's allowance. A request may exceed the remaining
      * bytes, or one larger than the rate could never pass; the next request then waits longer.
      */
-    private final class TokenBucket {
+    final class TokenBucket {
         private double requests = rate.requests();
         private double bytes = rate.bytes();
         private long refilledNanos;
@@ -122,18 +220,26 @@ public final class UserRateLimiter implements ServerInterceptor {
             refilledNanos = now;
         }
 
-        private synchronized boolean tryAcquire(long requestBytes) {
+        synchronized boolean tryAcquire(long requestBytes, Priority priority) {
             long now = clock.getAsLong();
             double seconds = (double) (now - refilledNanos) / TimeUnit.SECONDS.toNanos(1);
             refilledNanos = now;
             requests = Math.min((double) rate.requests(), requests + seconds * rate.requests());
             bytes = Math.min((double) rate.bytes(), bytes + seconds * rate.bytes());
-            if ((rate.requests() > 0 && requests < 1) || (rate.bytes() > 0 && bytes <= 0)) {
+            double overdraft = priority.overdraftSeconds;
+            boolean lacksRequests =
+                    rate.requests() > 0 && requests + overdraft * rate.requests() < 1;
+            boolean lacksBytes = rate.bytes() > 0 && bytes + overdraft * rate.bytes() <= 0;
+            if (lacksRequests || (lacksBytes && priority != Priority.RENEWAL)) {
                 return false;
             }
-            requests--;
-            bytes -= requestBytes;
+            charge(1, requestBytes);
             return true;
+        }
+
+        private synchronized void charge(int requestCount, long requestBytes) {
+            requests -= requestCount;
+            bytes -= requestBytes;
         }
     }
 }

@@ -42,6 +42,25 @@ final class UserRateLimiterTest {
     }
 
     @Test
+    void floodOfLowerPriorityLeavesRoomForHigher() {
+        UserRateLimiter.TokenBucket bucket = limiter(10, 1000).bucketOf("ana");
+        for (UserRateLimiter.Priority priority : UserRateLimiter.Priority.values()) {
+            for (int i = 0; i < 10; i++) {
+                assertThat(bucket.tryAcquire(1, priority)).isTrue();
+            }
+            assertThat(bucket.tryAcquire(1, priority)).isFalse();
+        }
+    }
+
+    @Test
+    void largeRequestDelaysNoRenewal() {
+        UserRateLimiter.TokenBucket bucket = limiter(0, 1000).bucketOf("ana");
+        assertThat(bucket.tryAcquire(1 << 20, UserRateLimiter.Priority.CALL)).isTrue();
+        assertThat(bucket.tryAcquire(0, UserRateLimiter.Priority.STREAM)).isFalse();
+        assertThat(bucket.tryAcquire(0, UserRateLimiter.Priority.RENEWAL)).isTrue();
+    }
+
+    @Test
     void unusedAllowanceDoesNotAccumulate() {
         UserRateLimiter limiter = limiter(10, 0);
         assertThat(admitted(limiter, "ana", 10, 1)).isEqualTo(10);
