@@ -1,7 +1,6 @@
 package io.jangada.server.etcd.lease;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrantResponse;
@@ -20,37 +19,26 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
-import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /** etcd's Lease service. The keys attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
-    /** For how long a pending renewal holds back the later responses on its stream. */
-    private static final long IN_ORDER_WAIT_NANOS = 500_000_000;
-
-    /** With this many renewals that have no result, a stream reads no further request. */
-    private static final int UNANSWERED_MAX = 10_000;
-
-    /** The same for all renewals that wait for the result of an earlier one. */
-    private static final int IN_FLIGHT_MAX = 100_000;
-
     private final RequestExecutor executor;
     private final LeaseRenewalBatcher renewals;
     private final Guard guard;
@@ -116,204 +104,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
             StreamObserver<LeaseKeepAliveResponse> out) {
-        return new KeepAliveStream(out, CallContext.current());
-    }
-
-    /** One request on a keep-alive stream. Owned by the event loop. */
-    private static final class Renewal {
-        final long id;
-        final long revision;
-        final long arrivedNanos = System.nanoTime();
-        boolean hasResult;
-        boolean sent;
-        long seconds;
-
-        Renewal(long id, long revision) {
-            this.id = id;
-            this.revision = revision;
-        }
-    }
-
-    /** A keep-alive stream. Unlike a watch stream, it ends when the client half-closes it. */
-    private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
-        private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
-        private final CallContext call;
-        private final Executor loop;
-        private final Runnable stop;
-        private final CheckErrors checkErrors = new CheckErrors();
-
-        // Owned by the event loop.
-        private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>();
-        private int unanswered;
-        private boolean readingPaused;
-        private boolean halfClosed;
-        private boolean ended;
-
-        private KeepAliveStream(StreamObserver<LeaseKeepAliveResponse> out, CallContext call) {
-            this.out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) out;
-            this.call = call;
-            this.loop = call.eventLoop();
-            this.stop = () -> loop.execute(() -> fail(EtcdError.STOPPED));
-            this.out.setOnCancelHandler(() -> loop.execute(this::end));
-            this.out.disableAutoRequest();
-            this.out.request(1);
-            renewals.registerStream(stop);
-        }
-
-        @Override
-        public void onNext(LeaseKeepAliveRequest request) {
-            if (ended) {
-                return;
-            }
-            Store store = executor.replica().store();
-            Caller caller = AuthenticationInterceptor.callerOrNull(call);
-            if (caller == null && guard.isEnabled()) {
-                fail(EtcdError.INVALID_TOKEN);
-                return;
-            }
-            // As in etcd, the header has the revision from before the renewal.
-            Renewal renewal = new Renewal(request.getID(), store.revision());
-            inFlight.add(renewal);
-            unanswered++;
-            Caller user = Objects.requireNonNullElse(caller, Caller.ANONYMOUS);
-            if (!guard.isEnabled()) {
-                renew(renewal);
-            } else if (store.isOnDisk()) { // The check reads keys of the lease.
-                executor.readers()
-                        .readKeys(
-                                call,
-                                checkErrors,
-                                () -> checkAndRenew(user, renewal, executor.replica().store()));
-            } else {
-                checkAndRenew(user, renewal, store);
-            }
-            readingPaused = true;
-            resumeReading();
-        }
-
-        /** Called on any thread. */
-        private void checkAndRenew(Caller user, Renewal renewal, Store store) {
-            Refusal refusal = guard.checkLeaseWrite(user, renewal.id, store);
-            if (refusal == null) {
-                renew(renewal);
-            } else {
-                checkErrors.onError(EtcdError.of(refusal).exception());
-            }
-        }
-
-        private void renew(Renewal renewal) {
-            renewals.renew(
-                    renewal.id,
-                    seconds ->
-                            loop.execute(() -> {
-                                renewal.seconds = seconds;
-                                renewal.hasResult = true;
-                                unanswered--;
-                                drain();
-                                sendEarlyIfBlocked(renewal);
-                                resumeReading();
-                            }));
-        }
-
-        private void resumeReading() {
-            if (readingPaused
-                    && !ended
-                    && unanswered < UNANSWERED_MAX
-                    && inFlight.size() < IN_FLIGHT_MAX) {
-                readingPaused = false;
-                out.request(1);
-            }
-        }
-
-        /** Ends the stream when a check of permissions has failed, on any thread. */
-        private final class CheckErrors implements StreamObserver<Object> {
-            @Override
-            public void onNext(Object nothing) {}
-
-            @Override
-            public void onCompleted() {}
-
-            @Override
-            public void onError(Throwable error) {
-                loop.execute(() -> fail(error));
-            }
-        }
-
-        /**
-         * Sends a response out of order if an earlier one is stuck. The response for an unknown or
-         * expired lease waits for the leader's state machine, and the client would give up its
-         * other leases if their responses waited too.
-         */
-        private void sendEarlyIfBlocked(Renewal renewal) {
-            Renewal first = inFlight.peekFirst();
-            if (!ended
-                    && !renewal.sent
-                    && renewal.seconds > 0
-                    && first != null
-                    && first.id != renewal.id
-                    && System.nanoTime() - first.arrivedNanos >= IN_ORDER_WAIT_NANOS) {
-                send(renewal);
-            }
-        }
-
-        private void send(Renewal renewal) {
-            renewal.sent = true;
-            out.onNext(
-                    LeaseKeepAliveResponse.newBuilder()
-                            .setHeader(executor.header(renewal.revision))
-                            .setID(renewal.id)
-                            .setTTL(Math.max(0, renewal.seconds))
-                            .build());
-        }
-
-        /** Sends the available responses in the order of their requests. */
-        private void drain() {
-            while (!ended && !inFlight.isEmpty() && inFlight.getFirst().hasResult) {
-                Renewal renewal = inFlight.removeFirst();
-                if (renewal.seconds == LeaseRenewalBatcher.UNKNOWN) {
-                    fail(EtcdError.TIMED_OUT);
-                    return;
-                }
-                if (!renewal.sent) {
-                    send(renewal);
-                }
-            }
-            endIfDone();
-        }
-
-        private void fail(EtcdError error) {
-            fail(error.exception());
-        }
-
-        private void fail(Throwable error) {
-            if (!ended) {
-                end();
-                out.onError(error);
-            }
-        }
-
-        private void end() {
-            ended = true;
-            renewals.unregisterStream(stop);
-        }
-
-        private void endIfDone() {
-            if (halfClosed && inFlight.isEmpty() && !ended) {
-                end();
-                out.onCompleted();
-            }
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            end();
-        }
-
-        @Override
-        public void onCompleted() {
-            halfClosed = true;
-            endIfDone();
-        }
+        return OpenCalls.startStream(
+                out,
+                RenewalMemory.INCLUDED_BYTES,
+                () -> new KeepAliveStream(executor, renewals, guard, out));
     }
 
     @Override

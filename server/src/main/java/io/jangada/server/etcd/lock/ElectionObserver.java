@@ -15,12 +15,16 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
-import io.jangada.server.etcd.watch.WatchMemory;
+import io.jangada.server.memory.CallMemory;
+import io.jangada.server.memory.HeapCost;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,9 @@ import java.util.function.Supplier;
 final class ElectionObserver implements WatchDispatcher.WatchingCall {
     /** A response exists as an object, and encoded for the socket. */
     private static final int RESPONSE_COPIES = 2;
+
+    /** This object and its watcher, without the name. */
+    private static final int OBSERVER_BYTES = 1 << 10;
 
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
@@ -57,11 +64,17 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     private @Nullable LeaderResponse unsent;
     private boolean ended;
 
-    /** The size of the last response that was sent, which the connection may still hold. */
+    /** The size of the response that the connection has not sent yet. */
     private int sentBytes;
 
-    /** The memory that is reserved for that response and {@link #unsent}. */
-    private long reservedBytes;
+    /** Covers that response and {@link #unsent}. */
+    private final Reservation responses = call.memory().newReservation(MemoryKind.RESPONSES);
+
+    /** Whether the leader is read again as soon as there is room for its value. */
+    private boolean behind;
+
+    /** The size of the response for which there was no room, until that room is used. */
+    private int wantedBytes;
 
     /**
      * @param span the keys of all candidates
@@ -110,17 +123,12 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     }
 
     void start() {
-        WatchMemory memory = dispatcher.memory();
         // The request, both ends of the range and the leader's key each have the name.
-        if (!memory.tryReserveCall(call, 4L * span.key().size())) {
-            fail(memory.tooManyCalls());
+        if (!call.memory().tryStayOpen(OBSERVER_BYTES + 4 * HeapCost.ofArray(span.key().size()))) {
+            fail(OpenCalls.noRoom(call));
             return;
         }
-        call.whenEnded(() ->
-                loop.execute(() -> {
-                    end();
-                    memory.calls().release(reservedBytes);
-                }));
+        call.whenEnded(() -> loop.execute(this::end));
         readLeader();
     }
 
@@ -162,12 +170,14 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         }
         // The caller is authenticated now. The stream outlives its token.
         caller = new Caller(caller.name(), Long.MAX_VALUE);
+        wantedBytes = 0;
         if (found.kvs().isEmpty()) {
             leader = null;
+            flush();
         } else if (!withoutValue(found.kvs().getFirst()).equals(leader)) {
             sendLeader(found.kvs().getFirst(), found.revision());
         }
-        if (ended) {
+        if (ended || wantedBytes > 0) {
             return;
         }
         listener = new CandidateListener(found.revision() + 1);
@@ -240,26 +250,41 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
                         .setHeader(executor.header(revision))
                         .setKv(ResponseMapper.keyValue(kv))
                         .build();
-        long bytes = RESPONSE_COPIES * ((long) sentBytes + response.getSerializedSize());
-        WatchMemory memory = dispatcher.memory();
-        if (bytes <= reservedBytes) {
-            memory.calls().release(reservedBytes - bytes);
-        } else if (!memory.calls().tryReserve(bytes - reservedBytes)) {
-            fail(memory.tooManyCalls());
-            return;
+        if (responses.tryResize(cost((long) sentBytes + response.getSerializedSize()))) {
+            leader = withoutValue(kv);
+            unsent = response;
+        } else {
+            unwatch();
+            leader = null;
+            behind = true;
+            wantedBytes = response.getSerializedSize();
         }
-        reservedBytes = bytes;
-        leader = withoutValue(kv);
-        unsent = response;
         flush();
     }
 
+    private static long cost(long responseBytes) {
+        return responseBytes <= CallMemory.INCLUDED_BYTES
+                ? 0
+                : RESPONSE_COPIES * HeapCost.ofArray(responseBytes);
+    }
+
     private void flush() {
+        if (ended || !out.isReady()) {
+            return;
+        }
         LeaderResponse next = unsent;
-        if (next != null && !ended && out.isReady()) {
-            unsent = null;
-            sentBytes = next.getSerializedSize();
+        unsent = null;
+        sentBytes = next == null ? 0 : next.getSerializedSize();
+        if (next != null) {
             out.onNext(next);
+        } else if (behind) {
+            behind = false;
+            responses.clear();
+            if (responses.resizeOrWait(cost(wantedBytes), () -> loop.execute(this::readLeader))) {
+                readLeader();
+            }
+        } else if (wantedBytes == 0) {
+            responses.clear();
         }
     }
 
@@ -278,6 +303,10 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         ended = true;
         unsent = null;
         dispatcher.unregister(this);
+        unwatch();
+    }
+
+    private void unwatch() {
         CandidateListener last = listener;
         if (last != null) {
             listener = null;

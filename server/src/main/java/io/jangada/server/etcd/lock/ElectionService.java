@@ -58,17 +58,18 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
+        ByteString name = request.getName(); // The call must not keep the rest of the request.
         new LockWaiter(
                         executor,
                         dispatcher,
                         claims,
                         out,
-                        request.getName(),
+                        name,
                         request.getValue(),
                         acquired -> {
                             LeaderKey leader =
                                     LeaderKey.newBuilder()
-                                            .setName(request.getName())
+                                            .setName(name)
                                             .setKey(acquired.key())
                                             .setRev(acquired.created())
                                             .setLease(acquired.lease())
@@ -178,14 +179,15 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> out) {
         CallContext call = CallContext.current();
         Caller caller = AuthenticationInterceptor.caller(call);
-        Span span = LockWaiter.keysUnder(request.getName());
+        ByteString name = request.getName(); // The call must not keep the rest of the request.
+        Span span = LockWaiter.keysUnder(name);
         new ElectionObserver(
                         executor,
                         dispatcher,
                         (ServerCallStreamObserver<LeaderResponse>) out,
                         span,
                         caller,
-                        user -> readLeaderKey(user, request.getName()),
+                        user -> readLeaderKey(user, name),
                         () -> guard.checkExistingWatch(caller.name(), span))
                 .start();
     }

@@ -22,11 +22,13 @@ import io.jangada.kv.Watcher;
 import io.jangada.server.etcd.lease.LeaseLimit;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
+import io.jangada.server.memory.HeapCost;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,9 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
      * renewed.
      */
     private static final long LEASE_SECONDS = 60;
+
+    /** This object, its claim and its watcher, without the name and the value. */
+    private static final int WAITER_BYTES = 1 << 10;
 
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
@@ -130,9 +135,12 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     /** Starts with the lease {@code leaseId}, or with a new lease if that is 0. */
     void start(long leaseId) {
         // The request, the key, the predecessor's key and the encoded command hold copies.
-        long bytes = 4L * name.size() + (value == null ? 0 : 3L * value.size());
-        if (!dispatcher.memory().tryReserveCall(call, bytes)) {
-            fail(dispatcher.memory().tooManyCalls().asRuntimeException());
+        long bytes =
+                WAITER_BYTES
+                        + 4 * HeapCost.ofArray(name.size())
+                        + (value == null ? 0 : 3 * HeapCost.ofArray(value.size()));
+        if (!call.memory().tryStayOpen(bytes)) {
+            fail(OpenCalls.noRoom(call).asRuntimeException());
             return;
         }
         if (leaseId != 0) {

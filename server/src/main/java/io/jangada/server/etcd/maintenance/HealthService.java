@@ -10,22 +10,18 @@ import io.jangada.api.health.HealthGrpc;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
 
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
  * gRPC's standard health service. It reports only the server as a whole, under the empty service
  * name.
  *
- * <p>Each watcher reads the current status on its own event loop, so it sees changes in order. No
- * watcher is called under the lock, which only guards the bounded set of watchers.
+ * <p>Each watcher reads the current status on its own event loop, so it sees changes in order.
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
-    private static final int WATCHERS_MAX = 1024;
-
-    private final Set<HealthWatcher> watchers = new LinkedHashSet<>();
+    private final Set<HealthWatcher> watchers = ConcurrentHashMap.newKeySet();
     private volatile ServingStatus status = ServingStatus.NOT_SERVING;
 
     /** One Watch call. Owned by its event loop. */
@@ -55,7 +51,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
             return;
         }
         status = next;
-        for (HealthWatcher watcher : copyOfWatchers()) {
+        for (HealthWatcher watcher : watchers) {
             watcher.loop.execute(watcher::sendIfChanged);
         }
     }
@@ -72,28 +68,18 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
 
     @Override
     public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {
-        HealthWatcher watcher = new HealthWatcher(out, CallContext.current().eventLoop());
-        if (!request.getService().isEmpty()) {
-            out.onNext(response(ServingStatus.SERVICE_UNKNOWN));
-        } else if (tryAdd(watcher)) {
-            ((ServerCallStreamObserver<HealthCheckResponse>) out)
-                    .setOnCancelHandler(() -> remove(watcher));
-            watcher.sendIfChanged();
-        } else {
+        CallContext call = CallContext.current();
+        if (!call.memory().tryStayOpen(0)) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
+        } else if (!request.getService().isEmpty()) {
+            out.onNext(response(ServingStatus.SERVICE_UNKNOWN));
+        } else {
+            HealthWatcher watcher = new HealthWatcher(out, call.eventLoop());
+            watchers.add(watcher);
+            ((ServerCallStreamObserver<HealthCheckResponse>) out)
+                    .setOnCancelHandler(() -> watchers.remove(watcher));
+            watcher.sendIfChanged();
         }
-    }
-
-    private synchronized List<HealthWatcher> copyOfWatchers() {
-        return List.copyOf(watchers);
-    }
-
-    private synchronized boolean tryAdd(HealthWatcher watcher) {
-        return watchers.size() < WATCHERS_MAX && watchers.add(watcher);
-    }
-
-    private synchronized void remove(HealthWatcher watcher) {
-        watchers.remove(watcher);
     }
 
     private static HealthCheckResponse response(ServingStatus status) {

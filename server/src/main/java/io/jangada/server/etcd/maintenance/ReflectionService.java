@@ -18,8 +18,15 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.OpenCalls;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.memory.CallMemory;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +46,9 @@ public final class ReflectionService {
             List.of(
                     "grpc.reflection.v1.ServerReflection",
                     "grpc.reflection.v1alpha.ServerReflection");
+
+    /** A response waits in direct memory, of which there is far less than of the heap. */
+    private static final int RESPONSE_COPIES = 4;
 
     private final TreeMap<String, FileDescriptor> files = new TreeMap<>();
 
@@ -80,8 +90,9 @@ public final class ReflectionService {
         return ServerServiceDefinition.builder(name)
                 .addMethod(
                         method,
-                        ServerCalls.asyncBidiStreamingCall(
-                                out -> reflection.get().new ReflectionStream(out)))
+                        ServerCalls.asyncBidiStreamingCall(out ->
+                                OpenCalls.startStream(
+                                        out, 0, () -> reflection.get().new ReflectionStream(out))))
                 .build();
     }
 
@@ -114,13 +125,30 @@ public final class ReflectionService {
     private final class ReflectionStream implements StreamObserver<ServerReflectionRequest> {
         private final StreamObserver<ServerReflectionResponse> out;
 
+        /** The last response, which repeats its request. No request is read until it is sent. */
+        private final Reservation unsent =
+                CallContext.current().memory().newReservation(MemoryKind.STREAMS);
+
         private ReflectionStream(StreamObserver<ServerReflectionResponse> out) {
             this.out = out;
+            ((ServerCallStreamObserver<?>) out).setOnReadyHandler(unsent::clear);
         }
 
         @Override
         public void onNext(ServerReflectionRequest request) {
-            out.onNext(respond(request));
+            ServerReflectionResponse response = respond(request);
+            int bytes = response.getSerializedSize();
+            if (bytes <= CallMemory.INCLUDED_BYTES
+                    || unsent.tryResize((long) RESPONSE_COPIES * bytes)) {
+                out.onNext(response);
+            } else {
+                ServerReflectionResponse.Builder refusal = ServerReflectionResponse.newBuilder();
+                setError(
+                        Status.Code.RESOURCE_EXHAUSTED,
+                        EtcdError.TOO_MANY_REQUESTS.text(),
+                        refusal);
+                out.onNext(refusal.build());
+            }
         }
 
         @Override
@@ -152,7 +180,11 @@ public final class ReflectionService {
                 }
             }
             case FILE_CONTAINING_EXTENSION -> setFile(null, response); // No extensions exist.
-            case MESSAGEREQUEST_NOT_SET -> setError(Status.Code.INVALID_ARGUMENT, response);
+            case MESSAGEREQUEST_NOT_SET ->
+                    setError(
+                            Status.Code.INVALID_ARGUMENT,
+                            "the message contains no request",
+                            response);
         }
         return response.build();
     }
@@ -161,7 +193,7 @@ public final class ReflectionService {
     private static void setFile(
             @Nullable FileDescriptor file, ServerReflectionResponse.Builder response) {
         if (file == null) {
-            setError(Status.Code.NOT_FOUND, response);
+            setError(Status.Code.NOT_FOUND, "not found", response);
             return;
         }
         Set<FileDescriptor> all = new LinkedHashSet<>();
@@ -177,13 +209,9 @@ public final class ReflectionService {
         }
     }
 
-    private static void setError(Status.Code code, ServerReflectionResponse.Builder response) {
+    private static void setError(
+            Status.Code code, String message, ServerReflectionResponse.Builder response) {
         response.setErrorResponse(
-                ErrorResponse.newBuilder()
-                        .setErrorCode(code.value())
-                        .setErrorMessage(
-                                code == Status.Code.NOT_FOUND
-                                        ? "not found"
-                                        : "the message contains no request"));
+                ErrorResponse.newBuilder().setErrorCode(code.value()).setErrorMessage(message));
     }
 }

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd.watch;
 
 import io.grpc.Status;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.memory.HeapPool;
 import io.jangada.server.memory.HeapPool.Use;
 import io.jangada.server.memory.MemoryBudget;
@@ -24,9 +23,6 @@ public record WatchMemory(
         long transferBytesMax,
         String advice) {
 
-    /** The heap of one open call, with its stream and a write that needs no reservation. */
-    static final int CALL_BYTES = 10 << 10;
-
     /** The heap of one watcher without its keys, if it has its own range and is catching up. */
     static final int WATCHER_BYTES = 512;
 
@@ -48,16 +44,6 @@ public record WatchMemory(
     public void drawOn(HeapPool pool) {
         pool.track(Use.WATCHES, calls::reservedBytes);
         calls.limitTo(() -> pool.freeBytes(Use.WATCHES));
-    }
-
-    /** Reserves the memory of a call, and {@code extraBytes}, until the call has ended. */
-    public boolean tryReserveCall(CallContext call, long extraBytes) {
-        long bytes = CALL_BYTES + extraBytes;
-        boolean reserved = calls.tryReserve(bytes);
-        if (reserved) {
-            call.whenEnded(() -> calls.release(bytes));
-        }
-        return reserved;
     }
 
     /** Reserves a part of {@link #transfers}. Any size fits while at most half is in use. */

@@ -11,6 +11,7 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.kv.auth.Guard;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 
@@ -24,6 +25,9 @@ public final class WatchService implements BindableService {
     private static final MethodDescriptor<WatchRequest, WatchOutput> WATCH =
             (MethodDescriptor<WatchRequest, WatchOutput>)
                     (MethodDescriptor<WatchRequest, ?>) WatchGrpc.getWatchMethod();
+
+    /** A stream's objects, and the short backlog for which it needs no further reservation. */
+    private static final int STREAM_BYTES = 4 << 10;
 
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
@@ -54,29 +58,16 @@ public final class WatchService implements BindableService {
     }
 
     private StreamObserver<WatchRequest> watch(StreamObserver<WatchOutput> out) {
-        WatchMemory memory = dispatcher.memory();
-        CallContext call = CallContext.current();
-        if (!memory.tryReserveCall(call, 0)) {
-            out.onError(memory.tooManyCalls().asRuntimeException());
-            return new IgnoredRequests();
-        }
-        return new WatchStream(
-                executor,
-                dispatcher,
-                limits,
-                guard,
-                (ServerCallStreamObserver<WatchOutput>) out,
-                call);
-    }
-
-    private static final class IgnoredRequests implements StreamObserver<WatchRequest> {
-        @Override
-        public void onNext(WatchRequest request) {}
-
-        @Override
-        public void onError(Throwable cause) {}
-
-        @Override
-        public void onCompleted() {}
+        return OpenCalls.startStream(
+                out,
+                STREAM_BYTES,
+                () ->
+                        new WatchStream(
+                                executor,
+                                dispatcher,
+                                limits,
+                                guard,
+                                (ServerCallStreamObserver<WatchOutput>) out,
+                                CallContext.current()));
     }
 }

@@ -1,0 +1,53 @@
+package io.jangada.server.etcd.lease;
+
+import io.jangada.server.memory.ClientMemory;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.RunningCharge;
+
+/**
+ * The memory of one stream's pending renewals, which may outlive the call. They use the reserve
+ * when there is no other room, and a few always fit. Owned by the call's event loop.
+ */
+final class RenewalMemory {
+    /** A renewal with its query and their tasks, or later its unsent response. */
+    private static final int RENEWAL_BYTES = 384;
+
+    /** What the stream reserves when it opens. */
+    static final int INCLUDED_BYTES = 4 * RENEWAL_BYTES;
+
+    private static final int STEP_BYTES = 8 * RENEWAL_BYTES;
+
+    private final RunningCharge ordinary;
+    private final RunningCharge reserve;
+    private int count;
+    private int countInReserve;
+
+    RenewalMemory(ClientMemory client) {
+        ordinary =
+                new RunningCharge(
+                        client.newReservation(MemoryKind.STREAMS), INCLUDED_BYTES, STEP_BYTES);
+        reserve = new RunningCharge(client.newReservation(MemoryKind.RESERVE), 0, 0);
+    }
+
+    /** Reserves one more renewal, if there is room. */
+    boolean tryAdd() {
+        if (!ordinary.tryAdd(RENEWAL_BYTES)) {
+            if (!reserve.tryAdd(RENEWAL_BYTES)) {
+                return false;
+            }
+            countInReserve++;
+        }
+        count++;
+        return true;
+    }
+
+    /** Releases all but {@code renewals}, those in the reserve first. */
+    void shrinkTo(int renewals) {
+        int released = count - renewals;
+        int fromReserve = Math.min(released, countInReserve);
+        reserve.subtract((long) RENEWAL_BYTES * fromReserve);
+        ordinary.subtract((long) RENEWAL_BYTES * (released - fromReserve));
+        countInReserve -= fromReserve;
+        count = renewals;
+    }
+}
