@@ -117,16 +117,7 @@ public final class HealthEndpoints {
     }
 
     private static void version(HttpExchange exchange) {
-        exchange.respond(
-                HttpResponseStatus.OK,
-                HttpExchange.JSON,
-                "{\"etcdserver\":\""
-                        + Version.SERVER
-                        + "\",\"etcdcluster\":\""
-                        + Version.CLUSTER
-                        + "\",\"storage\":\""
-                        + Version.STORAGE
-                        + "\"}");
+        exchange.respond(HttpResponseStatus.OK, HttpExchange.JSON, Version.JSON);
     }
 
     private void metrics(HttpExchange exchange) {

@@ -12,5 +12,10 @@ public final class Version {
     public static final String CLUSTER = "3.6.0";
     public static final String STORAGE = "3.6.0";
 
+    /** The body of {@code /version}. */
+    public static final String JSON =
+            "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
+                    .formatted(SERVER, CLUSTER, STORAGE);
+
     private Version() {}
 }
