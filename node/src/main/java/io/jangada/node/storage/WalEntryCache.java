@@ -12,7 +12,15 @@ import java.util.List;
  * limit. Owned by the Raft thread.
  */
 final class WalEntryCache {
+    /** The objects and slots of one entry, which can be larger than its payload. */
+    private static final int ENTRY_OVERHEAD_BYTES = 96;
+
+    private static final int ENTRIES_MIN = 1 << 14;
+
     private final long bytesMax;
+
+    /** Keeps the overhead within {@link #bytesMax} too. */
+    private final long entriesMax;
 
     /** A ring buffer whose length is a power of two; entry i is in slot i modulo the length. */
     private Payload[] payloads = new Payload[1024];
@@ -24,6 +32,7 @@ final class WalEntryCache {
 
     WalEntryCache(long bytesMax, long last) {
         this.bytesMax = bytesMax;
+        this.entriesMax = Math.max(ENTRIES_MIN, bytesMax / ENTRY_OVERHEAD_BYTES);
         this.first = last + 1;
         this.last = last;
     }
@@ -73,7 +82,9 @@ final class WalEntryCache {
     }
 
     private void evict(long persistedWrite) {
-        while (bytes > bytesMax && first <= last && writes[slot(first)] <= persistedWrite) {
+        while ((bytes > bytesMax || last - first >= entriesMax)
+                && first <= last
+                && writes[slot(first)] <= persistedWrite) {
             drop(first);
             first++;
         }

@@ -122,12 +122,27 @@ final class CommitDispatcher<R> {
             long last = Math.min(known, dispatchedIndex + BATCH_ENTRIES_MAX);
             List<Payload> cached = journal.cached(first, last);
             if (cached != null) {
-                passToApplier(first, cached);
+                passToApplier(first, firstBatchOf(cached));
             } else if (first > durableIndex || damaged.get(first) != null || !fetch(first, last)) {
                 break;
             }
         }
-        inbox.setAwaitsApplier(dispatchedIndex < commitIndex);
+    }
+
+    boolean holdsEntriesBack() {
+        return dispatchedIndex < commitIndex;
+    }
+
+    /** The applier's queue keeps entries after the cache has evicted them. */
+    private static List<Payload> firstBatchOf(List<Payload> payloads) {
+        long bytes = 0;
+        for (int count = 0; count < payloads.size(); count++) {
+            if (bytes >= BATCH_BYTES_MAX) {
+                return List.copyOf(payloads.subList(0, count));
+            }
+            bytes += payloads.get(count).size();
+        }
+        return payloads;
     }
 
     /**

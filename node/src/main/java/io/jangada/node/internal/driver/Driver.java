@@ -23,6 +23,7 @@ import io.jangada.node.internal.progress.PromotionGate;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
@@ -178,7 +179,8 @@ public final class Driver<R> implements Part {
                         config,
                         dependencies.boot(),
                         proposals,
-                        new FragmentSender(config.core(), journal, applier::assembledBytes));
+                        new FragmentSender(config.core(), journal, applier::assembledBytes),
+                        new ForwardWindow(journal.queueBytesMax()));
         this.membershipChanges =
                 new MembershipChanges(
                         dependencies.boot(),
@@ -427,8 +429,18 @@ public final class Driver<R> implements Part {
         List<DriverInbox.FrameReceived> forwards =
                 batcher.release(now, isLeader() ? lingerNanos : lingerNanos / 2);
         forwards.forEach(this::receive);
-        return forwarder.sendBatches(now, () -> leader != null && !journal.full(), this::step)
+        return forwarder.sendBatches(
+                        now,
+                        () -> leader != null && !journal.full() && leavesRoomForForwards(),
+                        this::step)
                 || !forwards.isEmpty();
+    }
+
+    /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
+    private boolean leavesRoomForForwards() {
+        return journal.queuedBytes()
+                        <= Math.max(ForwardWindow.BYTES_MIN, journal.queueBytesMax() / 2)
+                || !isLeader();
     }
 
     /** Whether this member leads and has applied all entries of earlier terms. */
@@ -748,7 +760,7 @@ public final class Driver<R> implements Part {
                         payloadsForAppend(append, input, payloads),
                         append.truncates());
                 repairs.onAppended(append.entries());
-                forwarder.onSent(true);
+                forwarder.onAppended();
                 latencies.onAppended(append.entries().last(), raft);
             }
             case Output.Send(var to, var message) -> send(to, message, payloads);
@@ -826,7 +838,8 @@ public final class Driver<R> implements Part {
                     inbox.lost(to);
                 }
             }
-            case Message.Forward forward -> forwarder.onSent(sender.send(to, forward, payloads));
+            case Message.Forward forward ->
+                    forwarder.onForwarded(sender.send(to, forward, payloads));
             case Message.InstallSnapshot offer -> {
                 Message full = snapshots.toOffer(to, offer, raft, lastTickNanos);
                 if (full != null && readmission.allows(full)) {
@@ -879,6 +892,7 @@ public final class Driver<R> implements Part {
     private void finishTurn(long now, boolean ticked) {
         Status next = raft.status();
         commitDispatcher.dispatch(next.durableIndex());
+        inbox.setAwaitsApplier(commitDispatcher.holdsEntriesBack() || forwarder.isWindowFull());
         membership.update(raft, next.commitIndex(), now);
         readmission.update(next);
         followers.update(raft, next, progress.reports(), ticked);

@@ -5,6 +5,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.apply.Fragment;
 import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
 import io.jangada.node.storage.Payload;
@@ -29,6 +30,7 @@ final class ProposalForwarder<R> {
     private final long boot;
     private final PendingProposals<R> proposals;
     private final FragmentSender fragments;
+    private final ForwardWindow window;
 
     private final ArrayDeque<PendingProposal<R>> unsentQueue = new ArrayDeque<>();
 
@@ -40,9 +42,15 @@ final class ProposalForwarder<R> {
 
     private @Nullable Refusal rejection;
     private boolean sent;
+    private boolean forwarded;
 
     ProposalForwarder(
-            Config config, long boot, PendingProposals<R> proposals, FragmentSender fragments) {
+            Config config,
+            long boot,
+            PendingProposals<R> proposals,
+            FragmentSender fragments,
+            ForwardWindow window) {
+        this.window = window;
         this.fragments = fragments;
         this.config = config;
         this.boot = boot;
@@ -74,11 +82,21 @@ final class ProposalForwarder<R> {
         rejection = why;
     }
 
-    /**
-     * Called with true when the current batch was appended to the log or accepted by the transport.
-     */
-    void onSent(boolean accepted) {
+    /** Called when the current batch was appended to this member's log. */
+    void onAppended() {
+        sent = true;
+        forwarded = false;
+    }
+
+    /** Called when the current batch was given to the transport. */
+    void onForwarded(boolean accepted) {
         sent = accepted;
+        forwarded = true;
+    }
+
+    /** Whether further proposals have to wait until forwarded ones are applied. */
+    boolean isWindowFull() {
+        return window.isFull();
     }
 
     /** The number of proposals that have not been passed to a leader yet. */
@@ -95,6 +113,9 @@ final class ProposalForwarder<R> {
 
     /** Queues the new proposals and those that must be resent. */
     void collect() {
+        if (resendCount > 0) {
+            window.clear();
+        }
         if (resendCount > 0 || proposals.isAnyOvertaken()) {
             unsentQueue.clear();
             PendingProposals.UnsentProposals<R> unsent = proposals.takeUnsent(resendCount);
@@ -122,6 +143,10 @@ final class ProposalForwarder<R> {
                 worked = true;
                 continue;
             }
+            window.advance(proposals.appliedSequence(), now);
+            if (window.isFull()) {
+                break;
+            }
             List<PendingProposal<R>> batch = nextBatch();
             if (batch.isEmpty()) {
                 break;
@@ -137,6 +162,9 @@ final class ProposalForwarder<R> {
             rejection = null;
             sent = false;
             step.accept(new Input.Propose(0, Sizes.of(sizes)), payloads);
+            if (sent && forwarded) {
+                countInWindow(batch);
+            }
             worked |= finishBatch(batch);
         }
         return worked;
@@ -166,6 +194,14 @@ final class ProposalForwarder<R> {
         }
         blocked = !sent;
         return sent;
+    }
+
+    private void countInWindow(List<PendingProposal<R>> batch) {
+        long bytes = 0;
+        for (PendingProposal<R> pending : batch) {
+            bytes += pending.command.size();
+        }
+        window.add(batch.getLast().sequence, bytes, batch.getLast().deadline);
     }
 
     private ProposalId idOf(PendingProposal<R> pending) {
