@@ -394,7 +394,7 @@ public final class MemberServer implements AutoCloseable {
         io.jangada.node.Config defaults =
                 io.jangada.node.Config.of(
                         bootstrap.memberId(), bootstrap.initialConfiguration(), core);
-        return NodeLimits.fit(defaults, MemoryBudget.current().heapBytes())
+        return NodeLimits.fit(defaults, MemoryBudget.current())
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);

@@ -24,6 +24,15 @@ public final class MemoryBudget {
     /** What direct buffers and the engine each get, however much an explicit heap takes. */
     private static final long NATIVE_BYTES_MIN = 16 * MIB;
 
+    /** What a full collection leaves of an idle member. */
+    private static final long MEMBER_BYTES = 14 * MIB;
+
+    /** Holds the chunks of a snapshot that are in flight. */
+    private static final long RAFT_BYTES_MIN = 10 * MIB;
+
+    /** With this much, all of the node's queues have the library's default size. */
+    private static final long RAFT_BYTES_MAX = 1024 * MIB;
+
     /** Why the JVM has the heap that it has. */
     public enum HeapSource {
         /** The heap is the budget's share. */
@@ -150,7 +159,35 @@ public final class MemoryBudget {
 
     /** The part of the heap that is in the {@link MemoryAccount}. */
     public long accountBytes() {
-        return heapBytes / 2;
+        return bytesOf(HeapShare.ACCOUNT);
+    }
+
+    /** Returns the size of one share. All together are {@link #heapBytes}. */
+    public long bytesOf(HeapShare share) {
+        long account = heapBytes / 2;
+        long member = Math.min(MEMBER_BYTES, heapBytes / 4);
+        long rest = heapBytes - account - member;
+        long raft =
+                Math.clamp(rest / 8 * 3, Math.min(RAFT_BYTES_MIN, rest / 8 * 5), RAFT_BYTES_MAX);
+        long storeCache = Math.min((rest - raft) / 5 * 2, lastingHeapBytes() / 8);
+        return switch (share) {
+            case ACCOUNT -> account;
+            case MEMBER -> member;
+            case RAFT -> raft;
+            case STORE_CACHE -> storeCache;
+            case HEADROOM -> rest - raft - storeCache;
+        };
+    }
+
+    /** The heap of a store in memory is given back after the conversion. */
+    private long lastingHeapBytes() {
+        return heapSource == HeapSource.IN_MEMORY_STORE
+                ? Math.min(heapBytes, engineBytes / 4 * 9)
+                : heapBytes;
+    }
+
+    public RaftShare raftShare() {
+        return new RaftShare(bytesOf(HeapShare.RAFT));
     }
 
     public HeapSource heapSource() {
@@ -169,9 +206,7 @@ public final class MemoryBudget {
 
     /** The part of the heap that the store may use for its caches. */
     public long storeCacheBytes() {
-        // The heap of a store in memory is given back after the conversion.
-        boolean isTemporary = heapSource == HeapSource.IN_MEMORY_STORE;
-        return (isTemporary ? Math.min(heapBytes, engineBytes / 4 * 9) : heapBytes) / 8;
+        return bytesOf(HeapShare.STORE_CACHE);
     }
 
     /** One line for the log if the parts exceed the budget. */

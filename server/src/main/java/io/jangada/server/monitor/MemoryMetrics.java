@@ -1,12 +1,14 @@
 package io.jangada.server.monitor;
 
+import io.jangada.server.memory.HeapShare;
 import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import java.util.function.ToLongFunction;
 
-/** The metrics of the memory account, by kind. */
+/** The metrics of the heap's shares, and of the memory account by kind. */
 public final class MemoryMetrics {
     private final MemoryAccount account;
 
@@ -16,6 +18,14 @@ public final class MemoryMetrics {
 
     /** Writes the metrics to {@code out}. */
     public void write(PrometheusWriter out) {
+        String shares = "jangada_memory_heap_share_bytes";
+        out.beginGauge(shares, "The shares into which the heap is divided.");
+        for (HeapShare share : HeapShare.values()) {
+            out.sample(
+                    shares,
+                    PrometheusWriter.labels("share", share.label()),
+                    MemoryBudget.current().bytesOf(share));
+        }
         out.gauge(
                 "jangada_memory_account_bytes",
                 "Memory that all kinds of use share.",

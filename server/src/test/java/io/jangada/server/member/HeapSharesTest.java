@@ -1,0 +1,74 @@
+package io.jangada.server.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Config;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+import io.jangada.server.admission.RequestCost;
+import io.jangada.server.memory.HeapShare;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryBudget.HeapSource;
+import io.jangada.server.memory.MemoryKind;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
+final class HeapSharesTest {
+    private static List<MemoryBudget> budgets(HeapSource source) {
+        return LongStream.iterate(
+                        MemoryBudget.BYTES_MIN,
+                        total -> total < 1L << 38,
+                        total -> total + total / 7)
+                .mapToObj(total -> MemoryBudget.of(total, 0, MemoryBudget.heapShare(total), source))
+                .toList();
+    }
+
+    private static Config nodeConfig(MemoryBudget budget) {
+        return NodeLimits.fit(
+                Config.of(new ServerId(1), Members.NONE, Settings.of(100, 1000)), budget);
+    }
+
+    @Test
+    void sharesAddUpToTheHeapAndLeaveHeadroom() {
+        for (HeapSource source : HeapSource.values()) {
+            for (MemoryBudget budget : budgets(source)) {
+                assertThat(Arrays.stream(HeapShare.values()).mapToLong(budget::bytesOf).sum())
+                        .isEqualTo(budget.heapBytes());
+                assertThat(HeapShare.values()).allMatch(share -> budget.bytesOf(share) > 0);
+                assertThat(budget.bytesOf(HeapShare.HEADROOM))
+                        .isGreaterThan(budget.heapBytes() / 16);
+            }
+        }
+    }
+
+    @Test
+    void queuesFitRaftsShareWhenEachPayloadTakesTwiceItsLength() {
+        for (MemoryBudget budget : budgets(HeapSource.BUDGET)) {
+            Config node = nodeConfig(budget);
+            long lengths =
+                    budget.raftShare().cachedBytes()
+                            + node.core().windowBytesMax()
+                            + node.applyBytesMax();
+            assertThat(2 * lengths).isLessThanOrEqualTo(budget.bytesOf(HeapShare.RAFT));
+        }
+    }
+
+    @Test
+    void nodeAcceptsAllCommandsThatTheAccountAdmits() {
+        for (MemoryBudget budget : budgets(HeapSource.BUDGET)) {
+            long admitted =
+                    MemoryAccount.of(budget).bytesMax(MemoryKind.REQUESTS)
+                            / RequestCost.of(100_000, 0)
+                            * 100_000;
+            Config node = nodeConfig(budget);
+            assertThat(node.proposalBytesMax()).isGreaterThan(admitted);
+            assertThat(node.core().uncommittedBytesMax()).isGreaterThan(3 * admitted);
+        }
+    }
+}
