@@ -45,13 +45,20 @@ final class StaticFiles {
             WebAssets.console()
                     .find(path)
                     .ifPresentOrElse(
-                            file -> exchange.runInOrder(() -> send(exchange, file)),
+                            file -> sendWhenReserved(exchange, path, file),
                             () -> exchange.respond(HttpResponseStatus.NOT_FOUND));
         } catch (RuntimeException fault) {
             LOG.log(Level.ERROR, "cannot read a file of the console", fault);
             exchange.respond(HttpResponseStatus.INTERNAL_SERVER_ERROR);
         } finally {
             queueSlots.release();
+        }
+    }
+
+    private void sendWhenReserved(HttpExchange exchange, String path, WebAsset file) {
+        if (exchange.reserveResponseOrRetry(
+                file.content().remaining(), () -> serve(exchange, path))) {
+            exchange.runInOrder(() -> send(exchange, file));
         }
     }
 

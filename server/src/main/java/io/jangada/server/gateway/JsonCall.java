@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.server.admission.ResponseErrors;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.streaming.JsonEncoding;
 import io.jangada.server.streaming.MessageBatch;
@@ -216,6 +217,8 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
         JsonText body = print("", response, "");
         if (body == null) {
             out.closeWithError(OUT_OF_MEMORY, new Metadata(), false);
+        } else if (!context.memory().tryKeepResponse(body.bytes())) {
+            out.closeWithError(ResponseErrors.NO_MEMORY, new Metadata(), false);
         } else {
             out.closeWithBody(body);
         }

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
 import io.grpc.Status;
+import io.jangada.server.admission.ResponseErrors;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 import java.util.Objects;
@@ -43,7 +44,8 @@ final class JsonErrors {
     }
 
     private static String message(Status status) {
-        return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+        return ResponseErrors.abbreviate(
+                Objects.requireNonNullElse(status.getDescription(), status.getCode().name()));
     }
 
     static HttpResponseStatus httpStatus(Status status) {

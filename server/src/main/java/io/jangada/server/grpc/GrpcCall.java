@@ -10,6 +10,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.admission.ResponseErrors;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ClientKind;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
@@ -228,6 +229,12 @@ final class GrpcCall extends ServerCall<Object, Object> {
         heldResponse = null; // It may be large, and the client may read its copy slowly.
         if (closed) {
             GrpcResponseWriter.drop(response);
+            return;
+        }
+        if (status.isOk()
+                && response instanceof MessageLite whole
+                && !exchange.memory().tryKeepResponse(whole.getSerializedSize())) {
+            close(ResponseErrors.NO_MEMORY, new Metadata());
             return;
         }
         closed = true;

@@ -2,6 +2,7 @@ package io.jangada.server.grpc;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.server.admission.ResponseErrors;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -104,7 +105,9 @@ final class GrpcHeaders {
     private static Http2Headers add(Http2Headers headers, Status status) {
         headers.addInt(STATUS, status.getCode().value());
         String description = status.getDescription();
-        return description == null ? headers : headers.add(MESSAGE, percentEncode(description));
+        return description == null
+                ? headers
+                : headers.add(MESSAGE, percentEncode(ResponseErrors.abbreviate(description)));
     }
 
     private static Http2Headers add(Http2Headers headers, Metadata metadata) {

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.http.HttpExchange;
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.PieceWriter;
 import io.jangada.server.streaming.StreamedMessage;
@@ -101,9 +102,14 @@ final class GrpcResponseWriter {
         }
     }
 
+    /** A long message waits on the heap, and takes direct memory only as the socket takes it. */
     private ByteBuf frame(MessageLite message) {
         int bytes = message.getSerializedSize();
-        ByteBuf data = exchange.allocator().directBuffer(MessageDeframer.PREFIX_BYTES + bytes);
+        int framed = MessageDeframer.PREFIX_BYTES + bytes;
+        ByteBuf data =
+                bytes <= CallMemory.INCLUDED_BYTES
+                        ? exchange.allocator().directBuffer(framed)
+                        : Unpooled.wrappedBuffer(new byte[framed]).clear();
         data.writeByte(0).writeInt(bytes);
         try {
             CodedOutputStream out =

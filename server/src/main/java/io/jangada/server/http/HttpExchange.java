@@ -153,6 +153,18 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
                 });
     }
 
+    /**
+     * Reserves a response that can be built again. If this returns false, the caller drops the
+     * response, and {@code retry} runs on the event loop when there is room. Thread-safe.
+     */
+    public final boolean reserveResponseOrRetry(long bytes, Runnable retry) {
+        return memory.tryKeepResponse(bytes)
+                || memory.resizeOrWait(
+                        memory.response(),
+                        CallMemory.RESPONSE_COPIES * bytes,
+                        _ -> runGuarded(retry));
+    }
+
     /** Marks the response as a stream, whose client may pause; see {@link ResponseOutput}. */
     public final void allowPauses() {
         output.allowPauses();
@@ -171,9 +183,13 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         respond(status, TEXT, status.toString());
     }
 
-    /** Sends a whole response. Thread-safe. */
+    /** Sends a whole response, or status 429 if it is long and memory is short. Thread-safe. */
     public final void respond(HttpResponseStatus status, String contentType, String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        if (!memory.tryKeepResponse(content.length)) {
+            respond(HttpResponseStatus.TOO_MANY_REQUESTS);
+            return;
+        }
         Http2Headers response =
                 new DefaultHttp2Headers()
                         .status(status.codeAsText())
@@ -194,7 +210,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         extraResponseHeaders = null;
         Future<?> written = sendHeaders(extra == null ? response : extra.add(response), last);
         if (last) {
-            output.track(written, 0);
+            output.track(written, response.size() > 1 ? heapBytesOf(response) : 0);
         }
         afterWrite(written, last);
     }

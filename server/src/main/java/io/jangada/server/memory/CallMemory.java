@@ -20,6 +20,9 @@ public final class CallMemory {
     /** The stream, the call and its interceptors, with a short request or response. */
     public static final long CALL_BYTES = (2 << 10) + INCLUDED_BYTES;
 
+    /** An encoded response is on the heap, and again in the socket's direct buffers. */
+    public static final int RESPONSE_COPIES = 2;
+
     /** Receives the end of a wait on the call's event loop, unless the call has ended. */
     public interface WaitListener {
         /**
@@ -36,6 +39,7 @@ public final class CallMemory {
     // Guarded by this.
     private final List<Reservation> reservations = new ArrayList<>(2);
     private @Nullable Future<?> waitTimer;
+    private @Nullable Reservation response;
     private boolean hasDeadline;
     private long waitEndNanos;
     private volatile boolean closed;
@@ -162,11 +166,34 @@ public final class CallMemory {
         return resizeOrWait(request, bytes, listener);
     }
 
+    /** Returns what is reserved for the parsed request and its copies. */
+    public long requestBytes() {
+        return request == null ? 0 : request.bytes();
+    }
+
     /** Call this when the service is done with the request. */
     public void releaseRequest() {
         if (request != null) {
             request.clear();
         }
+    }
+
+    /** Returns the reservation of the call's response, which service and transport share. */
+    public synchronized Reservation response() {
+        if (response == null) {
+            response = newReservation(MemoryKind.RESPONSES);
+        }
+        return response;
+    }
+
+    /**
+     * Charges a finished response, unless its service has reserved it. Returns false if there is no
+     * room, and the response must be dropped.
+     */
+    public boolean tryKeepResponse(long encodedBytes) {
+        return encodedBytes <= INCLUDED_BYTES
+                || encodedBytes <= outputBytes()
+                || response().tryOverdraw(RESPONSE_COPIES * encodedBytes);
     }
 
     /**

@@ -94,6 +94,16 @@ public final class MemoryAccount {
         return freeBytes(laneFor(kind, Long.MAX_VALUE));
     }
 
+    /** Returns what {@link #freeBytes} can become while the kinds that last keep their memory. */
+    public synchronized long attainableBytes(MemoryKind kind) {
+        long common = commonBytesFor(kind);
+        for (Lane lane : lanes) {
+            common -= lane.kind.mode == Mode.LASTING ? lane.borrowedBytes() : 0;
+        }
+        return laneFor(kind, Long.MAX_VALUE).guaranteedBytes
+                + Math.clamp(common, 0, partBytes * kind.borrowedPartsMax);
+    }
+
     /** Returns the number of reservations that wait for {@code kind}. */
     public synchronized int waiterCount(MemoryKind kind) {
         return lane(kind, true).waiterCount() + lane(kind, false).waiterCount();
@@ -112,13 +122,19 @@ public final class MemoryAccount {
     }
 
     private long freeBytes(Lane lane) {
-        MemoryKind kind = lane.kind;
-        long borrowedByKind = lane(kind, true).borrowedBytes() + lane(kind, false).borrowedBytes();
-        long lendable =
-                Math.min(
-                        commonBytesFor(kind) - borrowedBytes,
-                        partBytes * kind.borrowedPartsMax - borrowedByKind);
-        return Math.max(0, lane.guaranteedBytes - lane.usedBytes) + Math.max(0, lendable);
+        return Math.max(0, lane.guaranteedBytes - lane.usedBytes)
+                + Math.max(0, lendableBytes(lane.kind));
+    }
+
+    /** Negative during an overdraft. */
+    private long lendableBytes(MemoryKind kind) {
+        return Math.min(
+                commonBytesFor(kind) - borrowedBytes,
+                partBytes * kind.borrowedPartsMax - borrowedBytes(kind));
+    }
+
+    private long borrowedBytes(MemoryKind kind) {
+        return lane(kind, true).borrowedBytes() + lane(kind, false).borrowedBytes();
     }
 
     private boolean fits(Reservation reservation, Lane lane, long bytes) {
@@ -156,6 +172,36 @@ public final class MemoryAccount {
         }
         granted.forEach(Runnable::run);
         return resized;
+    }
+
+    boolean overdraw(Reservation reservation, long bytes) {
+        List<Runnable> granted;
+        synchronized (this) {
+            if (reservation.closed) {
+                return true;
+            }
+            Lane lane = laneFor(reservation.lane.kind, bytes);
+            if (bytes > reservation.bytes
+                    && !fits(reservation, lane, bytes)
+                    && !fitsOverdraft(reservation, lane, bytes)) {
+                lane.contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
+                return false;
+            }
+            endWait(reservation, /* served= */ false);
+            move(reservation, bytes);
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+        return true;
+    }
+
+    /** Half of the overdraft is for clients that hold little else. */
+    private boolean fitsOverdraft(Reservation reservation, Lane lane, long bytes) {
+        long held = reservation.bytesIn(lane);
+        boolean light = reservation.client.usedBytes[lane.index] - held <= LIGHT_CLIENT_BYTES_MAX;
+        long overdrawn = Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind));
+        return bytes - held
+                <= freeBytes(lane) + partBytes * SPARED_PARTS / (light ? 1 : 2) - overdrawn;
     }
 
     void force(Reservation reservation, long bytes, boolean close) {

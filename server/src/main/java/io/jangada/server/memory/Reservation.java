@@ -52,6 +52,14 @@ public final class Reservation implements AutoCloseable {
         return client.account().cancelWait(this);
     }
 
+    /**
+     * Like {@link #tryResize}, for memory that is already allocated, so that waiting would save
+     * nothing. It passes the queue, and may overdraw its kind by a sixteenth of the account.
+     */
+    public boolean tryOverdraw(long newBytes) {
+        return client.account().overdraw(this, newBytes);
+    }
+
     /** Counts memory that cannot be refused, such as applied state. Others then get less. */
     public void forceResize(long newBytes) {
         client.account().force(this, newBytes, /* close= */ false);

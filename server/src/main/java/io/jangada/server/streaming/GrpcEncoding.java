@@ -7,10 +7,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Encodes a layout as one uncompressed gRPC message. */
 final class GrpcEncoding {
@@ -41,7 +44,13 @@ final class GrpcEncoding {
                     }
                 }
                 case MessageLayout.Loaded(FieldDescriptor field, MessageLayout.Elements elements) ->
-                        out.add(elements.count(), i -> element(field, elements, i));
+                        out.addGroups(
+                                elements.count(),
+                                (group, i) -> addElement(field, elements, i, group));
+                case MessageLayout.LongBytes(FieldDescriptor field, ByteString value) -> {
+                    out.add(tagAndLength(field.getNumber(), value.size()));
+                    out.addSlices(value, UnaryOperator.identity());
+                }
             }
         }
     }
@@ -58,8 +67,8 @@ final class GrpcEncoding {
         return bytes;
     }
 
-    private static byte[] element(
-            FieldDescriptor field, MessageLayout.Elements elements, int index) {
+    private static void addElement(
+            FieldDescriptor field, MessageLayout.Elements elements, int index, PieceEncoder out) {
         int announced = elements.bytes(index);
         Message element = elements.load(index);
         ByteString raw =
@@ -73,7 +82,21 @@ final class GrpcEncoding {
                     "element %d has %d bytes, but %d were announced"
                             .formatted(index, size, announced));
         }
-        byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field.getNumber(), announced)];
+        if (size <= PieceEncoder.SLICE_BYTES) {
+            out.add(encode(field, element, raw, size));
+            return;
+        }
+        out.add(tagAndLength(field.getNumber(), size));
+        if (raw != null) {
+            out.addSlices(raw, UnaryOperator.identity());
+        } else {
+            addParts(MessageLayout.split(element), out);
+        }
+    }
+
+    private static byte[] encode(
+            FieldDescriptor field, Message element, @Nullable ByteString raw, int size) {
+        byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field.getNumber(), size)];
         try {
             CodedOutputStream out = CodedOutputStream.newInstance(bytes);
             if (raw != null) {

@@ -1,11 +1,14 @@
 package io.jangada.server.streaming;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 
 /** Encodes a layout as the text that {@link #PRINTER} gives for the whole message. */
@@ -45,14 +48,37 @@ public final class JsonEncoding {
                                 FieldDescriptor field,
                                 MessageLayout.Elements elements) -> {
                     out.add(opening(field));
-                    out.add(
+                    out.addGroups(
                             elements.count(),
-                            i -> utf8((i == 0 ? "" : ",") + print(elements.load(i))));
+                            (group, i) -> addElement(i == 0 ? "" : ",", elements.load(i), group));
                     out.add(closing(field));
+                }
+                case MessageLayout.LongBytes(FieldDescriptor field, ByteString value) -> {
+                    out.add(opening(field));
+                    addBase64(value, out);
                 }
             }
         }
         out.add(utf8("}"));
+    }
+
+    private static void addElement(String separator, Message element, PieceEncoder out) {
+        if (element.getSerializedSize() <= PieceEncoder.SLICE_BYTES) {
+            out.add(utf8(separator + print(element)));
+            return;
+        }
+        out.add(utf8(separator));
+        if (element instanceof BytesValue raw) {
+            addBase64(raw.getValue(), out);
+        } else {
+            addObject(MessageLayout.split(element), out);
+        }
+    }
+
+    private static void addBase64(ByteString value, PieceEncoder out) {
+        out.add(utf8("\""));
+        out.addSlices(value, Base64.getEncoder()::encode);
+        out.add(utf8("\""));
     }
 
     private static byte[] opening(FieldDescriptor field) {

@@ -1,5 +1,6 @@
 package io.jangada.server.streaming;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -38,6 +39,9 @@ public final class MessageLayout {
 
     record Loaded(FieldDescriptor field, Elements elements) implements Part {}
 
+    /** A long value of a singular {@code bytes} field. */
+    record LongBytes(FieldDescriptor field, ByteString value) implements Part {}
+
     private final Descriptor type;
     private final List<Part> parts = new ArrayList<>();
     private long bytes;
@@ -45,6 +49,24 @@ public final class MessageLayout {
 
     public MessageLayout(Descriptor type) {
         this.type = type;
+    }
+
+    /** Describes a loaded element so that its long values are encoded without a whole copy. */
+    static MessageLayout split(Message element) {
+        MessageLayout layout = new MessageLayout(element.getDescriptorForType());
+        element.getAllFields()
+                .forEach((field, value) -> {
+                    if (value instanceof ByteString raw && raw.size() > PieceEncoder.SLICE_BYTES) {
+                        layout.parts.add(new LongBytes(field, raw));
+                        layout.bytes += fieldBytes(field.getNumber(), raw.size());
+                    } else if (value instanceof Message nested) {
+                        layout.addNested(field.getNumber(), List.of(split(nested)));
+                    } else {
+                        layout.addFields(
+                                element.newBuilderForType().setField(field, value).build());
+                    }
+                });
+        return layout;
     }
 
     /** Adds the fields that are set in {@code message}, which has this layout's type. */

@@ -1,21 +1,40 @@
 package io.jangada.server.streaming;
 
+import com.google.protobuf.ByteString;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Cuts a sequence of byte arrays, which are produced on demand, into pieces of equal size. It holds
  * one of those arrays at a time. Used by one thread at a time.
  */
 final class PieceEncoder {
+    /** A longer value is encoded in slices. Base64 needs a multiple of three. */
+    static final int SLICE_BYTES = 24 << 10;
+
     private static final byte[] NO_BYTES = {};
 
-    private record Segment(int count, IntFunction<byte[]> arrays) {}
+    private sealed interface Segment {
+        int count();
+    }
+
+    private record ByteArrays(int count, IntFunction<byte[]> arrays) implements Segment {}
+
+    private record Groups(int count, ObjIntConsumer<PieceEncoder> groups) implements Segment {}
 
     private final Queue<Segment> segments = new ArrayDeque<>();
     private int indexInSegment;
+
+    /** The rest of the current group, which comes before the segments. */
+    private @Nullable PieceEncoder group;
+
     private byte[] current = NO_BYTES;
     private int offset;
 
@@ -27,11 +46,28 @@ final class PieceEncoder {
 
     /** Adds {@code count} arrays. The count must be positive, and no array may be empty. */
     void add(int count, IntFunction<byte[]> arrays) {
-        segments.add(new Segment(count, arrays));
+        segments.add(new ByteArrays(count, arrays));
+    }
+
+    /**
+     * Adds {@code count} groups. In its turn, each adds at least one array to the given encoder.
+     */
+    void addGroups(int count, ObjIntConsumer<PieceEncoder> groups) {
+        segments.add(new Groups(count, groups));
+    }
+
+    /** Adds the encoding of each slice of {@code value}, which is not empty. */
+    void addSlices(ByteString value, UnaryOperator<byte[]> encoding) {
+        add(
+                Math.ceilDiv(value.size(), SLICE_BYTES),
+                i -> {
+                    int end = Math.min(value.size(), (i + 1) * SLICE_BYTES);
+                    return encoding.apply(value.substring(i * SLICE_BYTES, end).toByteArray());
+                });
     }
 
     boolean hasNext() {
-        return offset < current.length || !segments.isEmpty();
+        return offset < current.length || !segments.isEmpty() || (group != null && group.hasNext());
     }
 
     /** Returns the next {@code bytes} bytes, or fewer at the end. */
@@ -40,7 +76,8 @@ final class PieceEncoder {
         int filled = 0;
         while (filled < bytes && hasNext()) {
             if (offset == current.length) {
-                advance();
+                current = nextArray();
+                offset = 0;
             }
             int length = Math.min(bytes - filled, current.length - offset);
             System.arraycopy(current, offset, piece, filled, length);
@@ -50,14 +87,25 @@ final class PieceEncoder {
         return filled == bytes ? piece : Arrays.copyOf(piece, filled);
     }
 
-    private void advance() {
+    private byte[] nextArray() {
+        if (group != null && group.hasNext()) {
+            return group.nextArray();
+        }
         Segment segment = segments.element();
-        current = NO_BYTES; // The previous array may be large.
-        offset = 0;
-        current = segment.arrays.apply(indexInSegment++);
-        if (indexInSegment == segment.count) {
+        int index = indexInSegment++;
+        if (indexInSegment == segment.count()) {
             segments.remove();
             indexInSegment = 0;
         }
+        return switch (segment) {
+            case ByteArrays each -> each.arrays().apply(index);
+            case Groups each -> {
+                if (group == null) {
+                    group = new PieceEncoder();
+                }
+                each.groups().accept(group, index);
+                yield group.nextArray();
+            }
+        };
     }
 }

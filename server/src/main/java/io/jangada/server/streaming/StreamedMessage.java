@@ -3,6 +3,7 @@ package io.jangada.server.streaming;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.memory.HeapCost;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +22,6 @@ public final class StreamedMessage implements AutoCloseable {
 
     /** The largest message that protobuf can parse. */
     public static final long BYTES_MAX = Integer.MAX_VALUE;
-
-    /** An element is held as it was loaded and as it is encoded. */
-    private static final int PROTOBUF_COPIES = 2;
-
-    /** The JSON printer also copies an element into several strings of base64. */
-    private static final int JSON_COPIES = 6;
 
     private static final long NOT_WAITING = Long.MIN_VALUE;
 
@@ -67,11 +62,13 @@ public final class StreamedMessage implements AutoCloseable {
 
     /**
      * Returns the memory that sending {@code layout} takes: a piece, its copy for the socket, and
-     * the copies of one element.
+     * one loaded element with a slice of its encoding.
      */
     public static long workingBytes(MessageLayout layout, boolean json) {
+        long sliceBytes = Math.min(layout.elementBytesMax(), PieceEncoder.SLICE_BYTES);
         return 2L * PIECE_BYTES
-                + (long) layout.elementBytesMax() * (json ? JSON_COPIES : PROTOBUF_COPIES);
+                + HeapCost.ofArray(layout.elementBytesMax())
+                + sliceBytes * (json ? 2 : 1);
     }
 
     /** Sends this message as the next response of a call whose responses have the layout's type. */
