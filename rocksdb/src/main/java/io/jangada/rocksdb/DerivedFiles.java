@@ -31,8 +31,11 @@ final class DerivedFiles {
         }
     }
 
-    /** CURRENT names the manifest. A crash can leave two, and then only CURRENT can choose. */
-    private static void repairCurrent(Path engine) throws IOException {
+    /**
+     * Returns the right text of a damaged CURRENT, which names the manifest. A crash can leave two
+     * manifests, and then only CURRENT can choose.
+     */
+    static Optional<String> correctedCurrent(Path engine) throws IOException {
         List<String> manifests;
         try (Stream<Path> files = Files.list(engine)) {
             manifests =
@@ -41,11 +44,28 @@ final class DerivedFiles {
                             .toList();
         }
         if (manifests.size() != 1) {
-            return;
+            return Optional.empty();
         }
+        Optional<String> text = Optional.of(manifests.getFirst() + "\n");
+        return read(engine.resolve("CURRENT")).equals(text) ? Optional.empty() : text;
+    }
+
+    /** Shows a reader the engine as {@link #repair} would leave it, and changes nothing in it. */
+    static NativePath repairedView(Path engine) {
+        try {
+            String text = correctedCurrent(engine).orElse(null);
+            return text == null
+                    ? NativePath.of(engine)
+                    : NativePath.withReplacedFile(engine, "CURRENT", text);
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(engine, error);
+        }
+    }
+
+    private static void repairCurrent(Path engine) throws IOException {
         Path current = engine.resolve("CURRENT");
-        String text = manifests.getFirst() + "\n";
-        if (!read(current).equals(Optional.of(text))) {
+        String text = correctedCurrent(engine).orElse(null);
+        if (text != null) {
             Path fresh = engine.resolve("CURRENT.tmp");
             Files.writeString(
                     fresh,

@@ -72,7 +72,10 @@ final class NativeDatabase implements AutoCloseable {
         List<ColumnFamilyHandle> families = new ArrayList<>();
         var settings = options.database(mode);
         var tables = options.families(mode == Mode.CREATE || mode == Mode.READ_WRITE);
-        NativePath nativePath = NativePath.of(directory);
+        NativePath nativePath =
+                mode == Mode.READ_ONLY
+                        ? DerivedFiles.repairedView(directory)
+                        : NativePath.of(directory);
         String path = nativePath.text();
         try {
             RocksDB db =

@@ -84,6 +84,36 @@ final class NativePath implements AutoCloseable {
                 });
     }
 
+    /**
+     * A temporary folder of links to the files of {@code directory}, except for one with new text.
+     */
+    static NativePath withReplacedFile(Path directory, String name, String text)
+            throws IOException {
+        Path folder = Files.createTempDirectory("jangada-store");
+        NativePath view = new NativePath(folder, () -> deleteFlat(folder));
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.toAbsolutePath())) {
+            Files.writeString(folder.resolve(name), text);
+            for (Path file : files) {
+                if (!file.endsWith(name)) {
+                    Files.createSymbolicLink(folder.resolve(file.getFileName()), file);
+                }
+            }
+            return view;
+        } catch (IOException failed) {
+            view.close();
+            throw failed;
+        }
+    }
+
+    private static void deleteFlat(Path folder) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(folder);
+    }
+
     private static Path parent(Path file) {
         return file.toAbsolutePath().resolveSibling("");
     }

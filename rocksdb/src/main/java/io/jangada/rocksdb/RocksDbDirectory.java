@@ -101,6 +101,21 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     /**
+     * Whether the active engine in {@code path} has a damaged or missing file {@code CURRENT} that
+     * opening it for writing derives again. This does not load RocksDB.
+     *
+     * @throws EngineException if the directory cannot be read
+     */
+    public static boolean hasDerivableDamage(Path path) {
+        try {
+            Path engine = new EngineFiles(path).findActive();
+            return engine != null && DerivedFiles.correctedCurrent(engine).isPresent();
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(path, error);
+        }
+    }
+
+    /**
      * Loads RocksDB's native library, from {@code java.library.path} or else from its jar. The
      * first engine does this anyway; call it earlier to fail early. Thread-safe and idempotent.
      *

@@ -218,6 +218,24 @@ final class VerifyAndRepairTest {
     }
 
     @Test
+    void storeIsVerifiedAndKeptDespiteADamagedCurrentFile() throws Exception {
+        try (TestMember member = TestMember.start(data)) {
+            writeValues(member, 5, 20_000);
+        }
+        Files.writeString(StoreFiles.largestTable(data).resolveSibling("CURRENT"), "MANIFE");
+        Map<String, String> before = contents();
+
+        assertThat(CommandResult.run("verify", data.toString()).out())
+                .contains("CURRENT", "the file will be written again")
+                .doesNotContain("restore a backup");
+        assertThat(contents()).isEqualTo(before);
+        CommandResult _ = CommandResult.run("repair", "--yes", data.toString());
+        assertThat(data.resolve("store/corrupt")).doesNotExist();
+        assertThat(count()).isEqualTo(5);
+        assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
+    }
+
+    @Test
     void soleMemberWithCompactedLogCannotDoWithoutItsStore() throws Exception {
         try (TestMember member = TestMember.start(data, SNAPSHOTS, COMPACTING)) {
             long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);

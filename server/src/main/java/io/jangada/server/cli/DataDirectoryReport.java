@@ -229,6 +229,8 @@ record DataDirectoryReport(
                     new Finding(
                             hasOtherVoters ? Finding.Effect.UNUSED : Finding.Effect.REFUSED,
                             RecoveryAdvice.CORRUPT_STORE + store.corruption()));
+        } else if (store.contents() != null && StoreInspection.hasDerivableDamage(directory)) {
+            findings.add(new Finding(Finding.Effect.MENDED, RecoveryAdvice.DAMAGED_CURRENT));
         }
         Identity identity = storage.identity();
         try {

@@ -23,6 +23,9 @@ record RecoveryAdvice(String atNextStart, String action) {
     /** The start of the finding for a corrupt storage engine. */
     static final String CORRUPT_STORE = DataDirectory.STORE + ": ";
 
+    /** The text of the finding for the engine's file that names its manifest. */
+    static final String DAMAGED_CURRENT = "CURRENT: this file of the store is damaged or missing";
+
     private static final String FOREIGN_STORE_REMEDY =
             "put this member's own store back, or move that one away";
 
@@ -30,6 +33,10 @@ record RecoveryAdvice(String atNextStart, String action) {
     static RecoveryAdvice of(Finding finding, Path directory, boolean isOnlyMember) {
         if (finding.what().startsWith(CORRUPT_STORE)) {
             return ofCorruptStore(finding, directory);
+        }
+        if (finding.what().equals(DAMAGED_CURRENT)) {
+            return new RecoveryAdvice(
+                    "the file will be written again; no data is lost", finding.advice(""));
         }
         String remedy = specificRemedy(finding, directory);
         String generalRemedy =

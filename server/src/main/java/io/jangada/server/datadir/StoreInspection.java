@@ -87,6 +87,11 @@ public record StoreInspection(
         return new DirectoryLayout(dataDir).findStore();
     }
 
+    /** See {@link RocksDbDirectory#hasDerivableDamage}. */
+    public static boolean hasDerivableDamage(Path dataDir) {
+        return RocksDbDirectory.hasDerivableDamage(path(dataDir));
+    }
+
     /** The position that a start would find. */
     public Position position() {
         return contents == null ? Position.NONE : contents.position();
