@@ -9,7 +9,6 @@ import io.jangada.server.datadir.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,9 +36,10 @@ public final class MemberSupervisor implements AutoCloseable {
     private final ServerConfig config;
     private final Stop stop;
 
-    // All guarded by this.
-    private final ArrayDeque<Long> rebuildNanos = new ArrayDeque<>();
-    private final ArrayDeque<Long> reopenNanos = new ArrayDeque<>();
+    private final HourlyLimit rebuilds = new HourlyLimit(REBUILDS_PER_HOUR_MAX);
+    private final HourlyLimit reopens = new HourlyLimit(REOPENS_PER_HOUR_MAX);
+
+    /** Guarded by this. */
     private Run run;
 
     /** Read without the lock, which a restart holds while the apply thread may ask for this. */
@@ -125,7 +125,7 @@ public final class MemberSupervisor implements AutoCloseable {
     private void reopen(Run failed, EngineException corruption) {
         MemberServer member = failed.member.join();
         String found = failed.store.describe(corruption);
-        if (!tryCount(reopenNanos, REOPENS_PER_HOUR_MAX)) {
+        if (!reopens.tryCount(System.nanoTime())) {
             stop.fatal(
                     "%s; the storage engine has stopped %d times within an hour; check the disk and the memory, and replace the member"
                             .formatted(found, REOPENS_PER_HOUR_MAX + 1),
@@ -145,7 +145,7 @@ public final class MemberSupervisor implements AutoCloseable {
         MemberServer member = failed.member.join();
         if (!member.hasOtherVoters()) {
             stop.fatal(failed.store.describeIrreparable(corruption), null);
-        } else if (!tryCount(rebuildNanos, REBUILDS_PER_HOUR_MAX)) {
+        } else if (!rebuilds.tryCount(System.nanoTime())) {
             stop.fatal(
                     "%s; it is corrupt again after %d rebuilds within an hour, so it was left in place; check the disk and the memory, and replace the member"
                             .formatted(failed.store.describe(corruption), REBUILDS_PER_HOUR_MAX),
@@ -159,10 +159,9 @@ public final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private synchronized boolean tryCount(ArrayDeque<Long> times, int perHourMax) {
-        long now = System.nanoTime();
-        times.removeIf(then -> now - then > TimeUnit.HOURS.toNanos(1));
-        return times.size() < perHourMax && times.add(now);
+    /** Receives the failures of the running member. */
+    synchronized Stop failureHandler() {
+        return run;
     }
 
     /** The running member, which a rebuild replaces. */
