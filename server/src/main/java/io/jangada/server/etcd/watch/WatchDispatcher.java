@@ -47,6 +47,7 @@ public final class WatchDispatcher implements AutoCloseable {
     private final Supplier<Store> stores;
     private final Watches watches;
     private final WatchMemory memory;
+    private final UnreadableWatches unreadable = new UnreadableWatches();
     private final long stallCheckNanos;
     private volatile boolean closed;
     private volatile long pinnedRevision;
@@ -298,5 +299,9 @@ public final class WatchDispatcher implements AutoCloseable {
         closed = true;
         calls.forEach(WatchingCall::stop);
         thread.shutdown();
+    }
+
+    UnreadableWatches unreadable() {
+        return unreadable;
     }
 }

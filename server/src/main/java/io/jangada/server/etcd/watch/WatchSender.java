@@ -276,7 +276,12 @@ final class WatchSender {
                     owner.onUnsendable(to, response.revision(), reason);
                 }
             }
-            case LargeResponseTransfer.Fail(Status status) -> owner.abort(status);
+            case LargeResponseTransfer.Fail(Status status) -> {
+                if (to != null && status.getCode() == Status.Code.UNAVAILABLE) {
+                    to.noteUnreadable();
+                }
+                owner.abort(status);
+            }
             case LargeResponseTransfer.Done() -> finishLarge();
         }
         return true;

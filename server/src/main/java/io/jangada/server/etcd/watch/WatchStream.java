@@ -179,6 +179,7 @@ final class WatchStream
         long revision = executor.replica().store().revision();
         Span span = span(request);
         long id = request.getWatchId();
+        long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
         String refusal = denialReason(span);
         if (refusal != null) {
             // An unauthorized client learns nothing else about its request.
@@ -188,6 +189,10 @@ final class WatchStream
             refusal = EtcdError.COMPACTED.text();
         } else if (id != 0 && subscriptions.containsKey(id)) {
             refusal = "mvcc: duplicate watch ID provided on the WatchStream";
+        } else if (dispatcher
+                .unreadable()
+                .isRefused(UnreadableWatches.Id.of(request, from), System.nanoTime())) {
+            refusal = UnreadableWatches.REASON;
         } else if (!dispatcher.memory().calls().tryReserve(WatchSubscription.heapBytes(span))) {
             refusal = EtcdError.asGoStatusText(dispatcher.memory().tooManyCalls());
         }
@@ -208,7 +213,6 @@ final class WatchStream
             }
             id = nextId++;
         }
-        long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
         WatchSubscription subscription =
                 new WatchSubscription(this, id, request, limits.receiveBytesMax(), span, from);
         subscriptions.put(id, subscription);
@@ -437,6 +441,11 @@ final class WatchStream
                 queue.release(List.of(each));
             }
         }
+    }
+
+    /** Any thread. */
+    void noteUnreadable(UnreadableWatches.Id watch) {
+        dispatcher.unreadable().onFailure(watch, System.nanoTime());
     }
 
     /** Cancels a watcher whose next revision has been compacted. */

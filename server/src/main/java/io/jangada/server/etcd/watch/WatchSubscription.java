@@ -16,6 +16,7 @@ import java.util.List;
 /** One watcher that a client created on a stream. Turns its events into responses. */
 final class WatchSubscription implements Watcher.Listener {
     private final WatchStream stream;
+    private final UnreadableWatches.Id identity;
     private final long id;
     private final boolean progressNotify;
 
@@ -39,6 +40,7 @@ final class WatchSubscription implements Watcher.Listener {
             Span span,
             long from) {
         this.stream = stream;
+        this.identity = UnreadableWatches.Id.of(request, from);
         this.id = id;
         this.progressNotify = request.getProgressNotify();
         this.messageBytesMax = request.getFragment() ? messageBytesMax : Long.MAX_VALUE;
@@ -144,7 +146,12 @@ final class WatchSubscription implements Watcher.Listener {
     /** Ends the stream as unavailable, so that its client watches at another member. */
     @Override
     public boolean unreadable() {
+        noteUnreadable();
         stream.stop();
         return true;
+    }
+
+    void noteUnreadable() {
+        stream.noteUnreadable(identity);
     }
 }
