@@ -11,6 +11,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -203,6 +204,12 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     public @Nullable String damage() {
         DatabaseEngine engine = current;
         return engine != null && salvager.hasFailed() ? describeCorruption(engine) : null;
+    }
+
+    /** Exchanges single values with the databases of other members. */
+    @Override
+    public Patcher patcher() {
+        return salvager;
     }
 
     @Override

@@ -4,6 +4,9 @@ import io.jangada.database.SalvageAttempt.Source;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.node.Patcher;
+import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +14,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when to derive a damaged store again from its own intact records. That works if the
- * damage is in compacted history, or in records that others imply. Owned by the apply thread.
+ * damage is in compacted history, or in records that others imply. Values that it cannot read come
+ * from peers first. Owned by the apply thread.
  */
-final class StoreSalvager {
+final class StoreSalvager implements Patcher {
     /** The commands that may wait for the copy, in bytes, unless the store's cache is larger. */
     private static final long QUEUED_BYTES_MIN = 4 << 20;
 
@@ -40,6 +44,13 @@ final class StoreSalvager {
     private final int stepBytes;
 
     private @Nullable SalvageAttempt attempt;
+
+    /** Runs between two attempts. */
+    private @Nullable ValueRepair valueRepair;
+
+    /** Whether all means have failed once, so that further attempts must not delay a snapshot. */
+    private boolean exhausted;
+
     private Setback setback = Setback.NONE;
     private long attemptedCompactRevision;
     private long lastRevision;
@@ -60,8 +71,18 @@ final class StoreSalvager {
 
     /** Does one step for a damaged store, and returns its copy after the last. */
     @Nullable DatabaseEngine maintain() {
+        if (valueRepair != null) {
+            if (valueRepair.step(stepBytes)) {
+                exhausted &= !valueRepair.hasPatched();
+                Source source = valueRepair.hasPatched() ? Source.KEYS_AND_CHANGES : Source.CHANGES;
+                valueRepair = null;
+                start(source);
+            }
+            return null;
+        }
         SalvageAttempt running = attempt;
         if (running == null) {
+            exhausted = hasFailed();
             if (checkDue()) {
                 start(Source.KEYS_AND_CHANGES);
             }
@@ -71,7 +92,7 @@ final class StoreSalvager {
         if (attempt == null
                 && setback == Setback.UNREADABLE
                 && running.source == Source.KEYS_AND_CHANGES) {
-            start(Source.CHANGES);
+            valueRepair = new ValueRepair(database.store());
         }
         return copy;
     }
@@ -104,7 +125,9 @@ final class StoreSalvager {
 
     private void start(Source source) {
         Store store = database.store();
-        attemptedCompactRevision = store.compactRevision();
+        if (source == Source.KEYS_AND_CHANGES) {
+            attemptedCompactRevision = store.compactRevision();
+        }
         idleCalls = 0;
         if (usableBytes.getAsLong() < store.bytes() + reserveBytes()) {
             setback = Setback.POSTPONED;
@@ -162,6 +185,7 @@ final class StoreSalvager {
 
     /** Forgets the damaged store, because another replaces it. */
     void cancel() {
+        valueRepair = null;
         abandon(Setback.NONE);
     }
 
@@ -172,6 +196,32 @@ final class StoreSalvager {
 
     /** Whether {@link #maintain} has work that does not wait for anything. */
     boolean hasWork() {
-        return attempt != null && !attempt.copy.isWaiting();
+        return valueRepair != null
+                ? valueRepair.request() == null
+                : attempt != null && !attempt.copy.isWaiting();
+    }
+
+    @Override
+    public @Nullable Bytes request() {
+        return valueRepair == null ? null : valueRepair.request();
+    }
+
+    @Override
+    public @Nullable Bytes read(Bytes request) {
+        return ValuePatches.read(database.store(), request);
+    }
+
+    @Override
+    public void apply(Bytes patch) {
+        StorageEngine engine = database.store().engine();
+        // On a full disk the write would wait, and linearizable reads with it.
+        if (valueRepair != null && engine != null && !engine.isDiskFull()) {
+            valueRepair.apply(patch);
+        }
+    }
+
+    @Override
+    public boolean isWorking() {
+        return !exhausted && (attempt != null || hasWork());
     }
 }

@@ -23,6 +23,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.Table;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A database derives a damaged store again where its intact records allow that. */
 final class StoreSalvageTest {
@@ -207,5 +210,68 @@ final class StoreSalvageTest {
             apply(Put.of(Key.of("b"), Value.of("v".repeat(1 << 20))));
         }
         assertThat(database.damage()).isNotNull();
+    }
+
+    /** Every patch arrives twice. */
+    private void patchFrom(StoreSalvageTest peer) {
+        for (maintain(); database.patcher().request() != null; maintain()) {
+            Bytes patch = peer.database.patcher().read(database.patcher().request());
+            if (patch == null) {
+                return;
+            }
+            assertThat(patch.size()).isLessThan(1 << 20);
+            database.patcher().apply(patch);
+            database.patcher().apply(patch);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 250_000})
+    void twoDamagedStoresSupplyEachOthersValues(int numbers) {
+        StoreSalvageTest peer = new StoreSalvageTest();
+        String text =
+                IntStream.range(0, numbers)
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining());
+        for (int i = 0; i < 8; i++) {
+            Put put = Put.of(Key.of("k" + i / 6), Value.of(i + text));
+            apply(put);
+            peer.apply(put);
+        }
+        var intact = bytes(database.snapshot());
+        for (int i = 0; i < 8; i += 2) {
+            corrupt(Table.VALUES, i);
+            peer.corrupt(Table.VALUES, i + 1);
+        }
+
+        patchFrom(peer);
+        peer.patchFrom(this);
+
+        for (DurableDatabase each : List.of(database, peer.database)) {
+            assertThat(each.store().failure()).isNull();
+            assertThat(bytes(each.snapshot())).isEqualTo(intact);
+        }
+    }
+
+    @Test
+    void peerSuppliesOnlyTheRequestedVersion() {
+        StoreSalvageTest peer = new StoreSalvageTest();
+        List.of("a", "a").forEach(this::put);
+        corrupt(Table.VALUES, 1);
+        maintain();
+        Bytes request = Objects.requireNonNull(database.patcher().request());
+
+        peer.put("a");
+        assertThat(peer.database.patcher().read(request)).as("behind").isNull();
+        List.of("a", "b").forEach(peer::put);
+        peer.apply(new Compact(4));
+        assertThat(peer.database.patcher().read(request)).as("still current").isNotNull();
+        for (int size = 0; size < request.size(); size++) {
+            assertThat(peer.database.patcher().read(Bytes.copyOf(request.buffer().slice(0, size))))
+                    .isNull();
+        }
+        peer.put("a");
+        peer.apply(new Compact(5));
+        assertThat(peer.database.patcher().read(request)).as("compacted").isNull();
     }
 }

@@ -359,6 +359,13 @@ final class EngineStorage implements VersionStorage {
         }
     }
 
+    /** The new record hides an unreadable one from gets. Call this between two commands. */
+    void overwriteValue(StoredVersion version, Value copy) {
+        requireWritable();
+        buffer.put(Table.VALUES, Records.valueKey(version.id()), copy.array());
+        buffer.writeIfFull();
+    }
+
     void holdCollector() {
         collectorHolds++;
     }

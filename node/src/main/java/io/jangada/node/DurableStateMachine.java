@@ -112,6 +112,14 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     }
 
     /**
+     * Returns the means to repair {@link #damage} without a snapshot, or null if this member
+     * neither takes nor supplies patches now. The apply thread calls this in each turn.
+     */
+    default @Nullable Patcher patcher() {
+        return null;
+    }
+
+    /**
      * Starts restoring a snapshot that was taken at the given {@linkplain ClusterVersion cluster
      * version}. The member calls this in place of {@link #restorer()}. Until the {@link #commit}
      * after {@link Loader#end} is durable, a crash must leave either the old state or the new one,

@@ -84,6 +84,20 @@ public final class StoreFiles {
         }
     }
 
+    /** Flips a bit of {@code text} in each table of a stopped member that has it. */
+    public static void corruptText(Path data, String text) throws IOException {
+        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+            for (File table : list(engine, ".*[.]sst")) {
+                byte[] bytes = Files.readAllBytes(table.toPath());
+                int offset = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text);
+                if (offset >= 0) {
+                    bytes[offset] ^= 1;
+                    Files.write(table.toPath(), bytes);
+                }
+            }
+        }
+    }
+
     private static File[] list(File directory, String pattern) {
         File[] files = directory.listFiles((_, name) -> name.matches(pattern));
         return files == null ? new File[0] : files;

@@ -9,6 +9,7 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
+import io.jangada.client.Watch;
 import io.jangada.server.SessionCalls;
 import io.jangada.server.StoreFiles;
 
@@ -20,7 +21,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 
 /** Damages the storage engine of member processes, with and without peers that can replace it. */
@@ -69,7 +72,7 @@ final class CorruptStoreIT {
 
         awaitLog("the damaged state was replaced");
         cluster.awaitServing(VICTIM);
-        assertThat(cluster.member(VICTIM).log()).contains(file);
+        assertThat(cluster.member(VICTIM).log()).contains(file).doesNotContain("refusing requests");
         assertThat(cluster.data(VICTIM).resolve("store/corrupt")).doesNotExist();
         RandomValues.check(cluster.client(VICTIM), VALUES);
 
@@ -93,9 +96,56 @@ final class CorruptStoreIT {
         cluster.client(VICTIM).put("intact", "");
         assertThat(StoreFiles.largestTable(cluster.data(VICTIM))).hasFileName(file);
 
+        assertThatThrownBy(this::watchAllValues).hasMessageContaining("the store is corrupt");
+
         assertThatThrownBy(this::deleteEachValueAndReturnIt)
                 .hasMessageContaining("the write was applied");
         cluster.client(VICTIM).put("intact", "still");
+    }
+
+    @Test
+    void twoDamagedMembersRepairEachOtherAndThenOneThatIsBehindTheirLogs() throws IOException {
+        stop(VICTIM);
+        cluster.awaitLeader(0, 1);
+        Random random = new Random(1);
+        List<String> values = new ArrayList<>();
+        for (int member = 0; member < 2; member++) {
+            byte[] incompressible = new byte[30_000];
+            random.nextBytes(incompressible);
+            values.add(Base64.getEncoder().encodeToString(incompressible));
+            client.put("late/" + member, values.getLast());
+        }
+        compactLogs();
+        for (int member = 0; member < 2; member++) {
+            stop(member);
+            StoreFiles.corruptText(
+                    cluster.data(member), values.get(member).substring(20_000, 20_016));
+        }
+
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            cluster.start(member);
+        }
+
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            cluster.awaitServing(member);
+            Client reader = cluster.client(member).withTimeout(Await.TIMEOUT);
+            for (int key = 0; key < 2; key++) {
+                assertThat(reader.get("late/" + key).orElseThrow().text())
+                        .isEqualTo(values.get(key));
+            }
+        }
+        for (int member : EndToEndCluster.others(VICTIM)) {
+            Await.until(
+                    "the repair",
+                    () -> cluster.member(member).log().contains("derived the store again"));
+        }
+    }
+
+    private void watchAllValues() throws InterruptedException {
+        try (var watcher =
+                cluster.client(VICTIM).watch(Watch.of(Range.prefix("random/")).from(1))) {
+            while (watcher.next(Await.TIMEOUT) != null) {}
+        }
     }
 
     private void deleteEachValueAndReturnIt() {

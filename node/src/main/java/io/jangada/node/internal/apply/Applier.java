@@ -165,6 +165,7 @@ public final class Applier<R> implements Part {
     private long duplicates;
 
     private final MachineDamage damage;
+    private final PatchMailbox patches;
 
     /** The payload bytes ever queued, which the driver owns, and those reported as done. */
     private long queuedBytes;
@@ -202,6 +203,7 @@ public final class Applier<R> implements Part {
             this.sessions = new SessionApplier<>(machine, state.sessions());
         }
         this.damage = new MachineDamage(durable == null ? null : durable.machine());
+        this.patches = new PatchMailbox(durable == null ? null : durable.machine(), inbox, wake);
         this.proposals = proposals;
         this.reads = reads;
         this.self = self;
@@ -258,6 +260,10 @@ public final class Applier<R> implements Part {
 
     public MachineDamage damage() {
         return damage;
+    }
+
+    public PatchMailbox patches() {
+        return patches;
     }
 
     public void wake() {
@@ -406,7 +412,7 @@ public final class Applier<R> implements Part {
             }
             if (damage.isHalted()) {
                 backups.serve(lastApplied, true);
-                return worked;
+                return (restorer == null && patches.respond()) || worked;
             }
             if (restorer == null) {
                 takeRequestedSnapshots();
@@ -415,6 +421,8 @@ public final class Applier<R> implements Part {
             if (restorer == null && !stopped && !cutShort) {
                 setActivity(Activity.MAINTAINING, lastApplied);
                 worked |= machine.maintain();
+                worked |= patches.respond();
+                worked |= patches.advance();
                 damage.poll();
                 worked |= takeCheckpoints();
             }

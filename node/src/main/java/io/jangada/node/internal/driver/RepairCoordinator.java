@@ -1,6 +1,7 @@
 package io.jangada.node.internal.driver;
 
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.PatchMailbox;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.repair.RepairCodec;
 import io.jangada.node.internal.repair.RepairMessage;
@@ -55,6 +56,7 @@ public final class RepairCoordinator {
     private final SnapshotRequester requester;
     private final RepairTurnExchange turns;
     private final StateRepairer state;
+    private final PatchMailbox patches;
     private final long electionTimeoutNanos;
 
     /** The manifest of a lost snapshot, until the core has been given it or another snapshot. */
@@ -110,6 +112,7 @@ public final class RepairCoordinator {
         this.requester = new SnapshotRequester(raft, peers, snapshots, repairer, retryNanos);
         this.turns = new RepairTurnExchange(peers, electionTimeoutNanos);
         this.state = new StateRepairer(parts, requester, turns, electionTimeoutNanos);
+        this.patches = parts.applier.patches();
         this.lostSnapshot = journal.lostSnapshot();
         journal.recoveredDamage().forEach(damaged::add);
     }
@@ -124,6 +127,9 @@ public final class RepairCoordinator {
                     repairer.onPersisted(entries, payloads, source);
             case DriverInbox.FetchedForPeer(var to, var request, var read, var payloads) ->
                     responder.onFetched(to, request, read, payloads);
+            case DriverInbox.PatchRead(var to, var patch) ->
+                    peers.send(to, new RepairMessage.PatchResponse(patch));
+            case DriverInbox.PatchRequestChanged() -> {} // The end of this turn sends it.
         }
     }
 
@@ -165,6 +171,8 @@ public final class RepairCoordinator {
                     requester.onResponse(from, message.term(), response);
             case RepairMessage.TurnRequest() -> turns.onRequest(from, now);
             case RepairMessage.TurnResponse response -> turns.onResponse(from, response);
+            case RepairMessage.PatchRequest(var request) -> patches.onRequest(from, request);
+            case RepairMessage.PatchResponse(var patch) -> patches.onPatch(patch);
             case null -> {}
         }
         return true;

@@ -28,6 +28,7 @@ final class StateRepairer {
     private final Runnable proposeEmptyEntry;
     private final SnapshotRequester requester;
     private final RepairTurnExchange turns;
+    private final PatchRequester patches;
     private final StateReplacement replacement;
     private final long timeoutNanos;
 
@@ -53,6 +54,7 @@ final class StateRepairer {
         this.proposeEmptyEntry = parts.proposeEmptyEntry();
         this.requester = requester;
         this.turns = turns;
+        this.patches = new PatchRequester(applier.patches(), peers, electionTimeoutNanos);
         this.timeoutNanos = electionTimeoutNanos;
         this.replacement = new StateReplacement(electionTimeoutNanos);
     }
@@ -75,6 +77,7 @@ final class StateRepairer {
                         found != null,
                         damage.isHalted(),
                         restoring,
+                        !damage.isHalted() && !restoring && patches.update(now),
                         status.role() == Standing.LEADER,
                         turns.hasTurn(),
                         requester.source(),
@@ -88,7 +91,7 @@ final class StateRepairer {
         if (found != null) {
             warnIfDue(found, now);
         }
-        if (stage == Stage.INTACT || stage == Stage.BACKING_OFF) {
+        if (stage == Stage.INTACT || stage == Stage.PATCHING || stage == Stage.BACKING_OFF) {
             turns.release();
         } else {
             turns.request(status, !isOutOfService(), now);
@@ -167,7 +170,7 @@ final class StateRepairer {
                                                 ? ""
                                                 : ", or overwrite the unreadable data and compact"
                                                         + " its history")
-                                : ", and waits for a snapshot from an intact member")
+                                : ", and asks the other members for an intact copy")
                         + ". Check this member's disk");
     }
 

@@ -3,8 +3,9 @@ package io.jangada.node.internal.driver;
 /**
  * Decides when a member whose state machine is damaged stops serving to replace it. A state never
  * goes back, so the member must stop applying before a peer captures the snapshot. It does that
- * only in its turn, and once a peer has read a whole snapshot without error. It resumes with its
- * old state if the download fails. The class has no side effects, and is owned by the driver.
+ * only if patches do not help, in its turn, and once a peer has read a whole snapshot without
+ * error. It resumes with its old state if the download fails. The class has no side effects, and is
+ * owned by the driver.
  */
 final class StateReplacement {
     // All in election timeouts.
@@ -18,6 +19,8 @@ final class StateReplacement {
 
     enum Stage {
         INTACT,
+        /** The member serves, and its state machine repairs itself with parts from peers. */
+        PATCHING,
         /** The member serves, and makes no attempt for now. */
         BACKING_OFF,
         /** The member serves, and asks the leader for its turn. */
@@ -42,6 +45,7 @@ final class StateReplacement {
      * What the member knows now.
      *
      * @param halted whether an entry cannot be applied, so that the member has nothing to lose
+     * @param patching whether a repair that needs no snapshot is advancing
      * @param downloadedBytes the progress of the download
      * @param outOfSpace whether a download has just filled the disk
      */
@@ -49,6 +53,7 @@ final class StateReplacement {
             boolean damaged,
             boolean halted,
             boolean restoring,
+            boolean patching,
             boolean leader,
             boolean hasTurn,
             Source source,
@@ -110,10 +115,13 @@ final class StateReplacement {
         if (facts.halted) {
             return Stage.DOWNLOADING;
         }
+        if (facts.patching && stage != Stage.DOWNLOADING) {
+            return Stage.PATCHING;
+        }
         long timeouts = (now - enteredAtNanos) / timeoutNanos;
         boolean unaided = now - aidedAtNanos >= UNAIDED_TIMEOUTS * timeoutNanos;
         return switch (stage) {
-            case INTACT, RESTORING -> Stage.AWAITING_TURN;
+            case INTACT, PATCHING, RESTORING -> Stage.AWAITING_TURN;
             case BACKING_OFF ->
                     timeouts >= BACKOFF_TIMEOUTS << failures ? Stage.AWAITING_TURN : stage;
             case AWAITING_TURN -> facts.hasTurn ? Stage.SEEKING_SOURCE : stage;

@@ -10,6 +10,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.repair.RepairMessage;
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
@@ -126,6 +127,12 @@ public final class DriverInbox implements Transport.Receiver {
     public record FetchedForPeer(
             ServerId to, RepairMessage.EntryRequest request, Entries read, List<Payload> payloads)
             implements RepairEvent {}
+
+    /** The state machine has read the parts that a damaged peer asked for. */
+    public record PatchRead(ServerId to, Bytes patch) implements RepairEvent {}
+
+    /** The damaged state machine needs other parts than before. */
+    public record PatchRequestChanged() implements RepairEvent {}
 
     /** This member's own snapshot at {@code index} is durable. */
     public record SnapshotWritten(long index) implements Event {}

@@ -4,6 +4,8 @@ import io.jangada.node.Frame;
 import io.jangada.node.internal.repair.RepairMessage.Availability;
 import io.jangada.node.internal.repair.RepairMessage.EntryRequest;
 import io.jangada.node.internal.repair.RepairMessage.EntryResponse;
+import io.jangada.node.internal.repair.RepairMessage.PatchRequest;
+import io.jangada.node.internal.repair.RepairMessage.PatchResponse;
 import io.jangada.node.internal.repair.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.repair.RepairMessage.SnapshotResponse;
 import io.jangada.node.internal.repair.RepairMessage.TurnRequest;
@@ -37,6 +39,8 @@ public final class RepairCodec {
     private static final byte SNAPSHOT_RESPONSE = 4;
     private static final byte TURN_REQUEST = 16;
     private static final byte TURN_RESPONSE = 17;
+    private static final byte PATCH_REQUEST = 18;
+    private static final byte PATCH_RESPONSE = 19;
 
     private RepairCodec() {}
 
@@ -62,6 +66,10 @@ public final class RepairCodec {
             case EntryResponse response -> encodeEntries(response);
             case SnapshotRequest(long minIndex) -> start(SNAPSHOT_REQUEST, 8).putLong(minIndex);
             case SnapshotResponse response -> encodeOffer(response);
+            case PatchRequest(Bytes request) ->
+                    start(PATCH_REQUEST, request.size()).put(request.buffer());
+            case PatchResponse(Bytes patch) ->
+                    start(PATCH_RESPONSE, patch.size()).put(patch.buffer());
             case TurnRequest() -> start(TURN_REQUEST, 0);
             case TurnResponse(boolean granted) ->
                     start(TURN_RESPONSE, 1).put((byte) (granted ? 1 : 0));
@@ -111,6 +119,8 @@ public final class RepairCodec {
                         case SNAPSHOT_RESPONSE -> decodeOffer(from);
                         case TURN_REQUEST -> new TurnRequest();
                         case TURN_RESPONSE -> new TurnResponse(from.get() != 0);
+                        case PATCH_REQUEST -> new PatchRequest(takeRest(from));
+                        case PATCH_RESPONSE -> new PatchResponse(takeRest(from));
                         default -> null;
                     };
             return from.hasRemaining() ? null : message;
@@ -172,10 +182,15 @@ public final class RepairCodec {
         if (!from.hasRemaining()) {
             return new SnapshotResponse(null, preparing);
         }
-        Message offer = Codec.decodeMessage(Bytes.copyOf(from.slice()), 0);
-        from.position(from.limit());
+        Message offer = Codec.decodeMessage(takeRest(from), 0);
         return offer instanceof Message.InstallSnapshot install
                 ? new SnapshotResponse(install.snapshot(), preparing)
                 : null;
+    }
+
+    private static Bytes takeRest(ByteBuffer from) {
+        Bytes rest = Bytes.copyOf(from.slice());
+        from.position(from.limit());
+        return rest;
     }
 }

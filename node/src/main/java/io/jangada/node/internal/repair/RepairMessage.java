@@ -1,6 +1,7 @@
 package io.jangada.node.internal.repair;
 
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,12 @@ public sealed interface RepairMessage {
 
     /** Says whether the requester has the turn. Release 0.5.0 sends no response. */
     record TurnResponse(boolean granted) implements RepairMessage {}
+
+    /** Asks for parts of the state machine's data. Release 0.5.0 sends no response. */
+    record PatchRequest(Bytes request) implements RepairMessage {}
+
+    /** Supplies some of those parts. A member that has none sends no response. */
+    record PatchResponse(Bytes patch) implements RepairMessage {}
 
     /** What a member has of an entry. The codes are part of the wire format. */
     enum Availability {

@@ -12,6 +12,7 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 
@@ -126,6 +127,12 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public @Nullable String damage() {
         return database.damage();
+    }
+
+    /** A store that may differ from the others must not spread its values. */
+    @Override
+    public @Nullable Patcher patcher() {
+        return checker.hasAlarm() ? null : database.patcher();
     }
 
     @Override
