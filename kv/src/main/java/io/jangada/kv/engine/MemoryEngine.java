@@ -64,6 +64,7 @@ final class MemoryEngine implements StorageEngine {
     @Override
     public synchronized byte @Nullable [] get(Table table, byte[] key) {
         requireUsable();
+        directory.requireReadable(table);
         return requireReadable(tables.of(table).get(key));
     }
 

@@ -17,6 +17,7 @@ public final class MemoryEngineDirectory implements EngineDirectory {
     private @Nullable MemoryEngine active;
     private volatile boolean delayFlushes;
     private volatile boolean cacheMisses;
+    private volatile boolean valueReadsFail;
 
     /** Creates an empty directory whose flushes complete at once. */
     public MemoryEngineDirectory() {}
@@ -42,6 +43,20 @@ public final class MemoryEngineDirectory implements EngineDirectory {
     /** Sets whether every read through {@link StorageEngine#cached} misses the cache. */
     public void missCache(boolean miss) {
         cacheMisses = miss;
+    }
+
+    /**
+     * Sets whether each get of a value fails as corrupt. The engines do not remember such a
+     * failure.
+     */
+    public void failValueReads(boolean fail) {
+        valueReadsFail = fail;
+    }
+
+    void requireReadable(Table table) {
+        if (valueReadsFail && table == Table.VALUES) {
+            throw EngineException.corruption("a value has a bad checksum", null);
+        }
     }
 
     void requireCached() {

@@ -14,6 +14,7 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -26,6 +27,7 @@ import io.jangada.sim.world.Cluster;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -45,6 +47,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     private final Guard guard;
     private final ReferenceLog log;
     private final ViolationReporter reporter;
+    private Predicate<Runnable> tryWithUnreadableValues = command -> false;
     private long appliedIndex;
     private boolean loadingSnapshot;
     private @Nullable SimWatchThread dispatcher;
@@ -110,8 +113,32 @@ final class CheckedReplica implements EngineDatabase.Checker {
 
     @Override
     public void applyWithoutResult(long index, Bytes logEntry) {
-        var unused = log.apply(index, logEntry);
-        database.applyWithoutResult(index, ReferenceLog.command(logEntry));
+        ReferenceLog.Entry entry = log.apply(index, logEntry);
+        Bytes command = ReferenceLog.command(logEntry);
+        if (!entry.onlyReturnsValues()
+                || !tryWithUnreadableValues.test(() -> applyDespiteDamage(index, command))) {
+            database.applyWithoutResult(index, command);
+        }
+    }
+
+    /** Builds a response that no client waits for, as each member does for a write in a session. */
+    private void applyDespiteDamage(long index, Bytes command) {
+        try {
+            Result unused =
+                    budgetedApply.apply(
+                            index, command, ResultBudget.unlimited().exceedOnCorruption());
+        } catch (EngineException failure) {
+            reporter.violation(
+                    "J1",
+                    "a member halts at index "
+                            + index
+                            + ", where only the response needs a damaged value");
+        }
+    }
+
+    @Override
+    public void useDamage(Predicate<Runnable> tryWithUnreadableValues) {
+        this.tryWithUnreadableValues = tryWithUnreadableValues;
     }
 
     @Override

@@ -14,6 +14,8 @@ import io.jangada.sim.world.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Predicate;
+
 /**
  * The product's {@link DurableDatabase} in one process. Commands pass through a workload's {@link
  * Checker}, and everything that concerns the disk goes straight to the database.
@@ -24,6 +26,12 @@ final class EngineDatabase implements DurableStateMachine<Result> {
 
     /** Applies commands to the database, and checks what it then holds. */
     interface Checker extends StateMachine<Result> {
+        /**
+         * Offers the means to run a command while the values of a damaged store are unreadable. It
+         * returns false, and runs nothing, while the store is intact.
+         */
+        default void useDamage(Predicate<Runnable> tryWithUnreadableValues) {}
+
         default void onOpened(long index) {}
 
         default void onStarted(HostProcess<Result> process) {}

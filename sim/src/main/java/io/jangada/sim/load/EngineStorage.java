@@ -57,7 +57,22 @@ final class EngineStorage implements MachineStorage<Result> {
                         new ConversionListener() {},
                         (int) choice.spread(64, 16 << 10));
         running = checkers.apply(database);
+        running.useDamage(this::tryWithUnreadableValues);
         return new EngineDatabase(database, running, choice);
+    }
+
+    /** The checks read every value, so the damage shows only during the command. */
+    private boolean tryWithUnreadableValues(Runnable command) {
+        if (!host.isDamaged()) {
+            return false;
+        }
+        directory.failValueReads(true);
+        try {
+            command.run();
+            return true;
+        } finally {
+            directory.failValueReads(false);
+        }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.jangada.sim.load;
 
+import io.jangada.kv.DeleteRange;
+import io.jangada.kv.Put;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.node.Outcome;
@@ -45,6 +47,13 @@ final class ReferenceLog {
             ByteBuffer entry = ByteBuffer.allocate(Integer.BYTES + command.size()).putInt(number);
             command.writeTo(entry);
             return Bytes.owned(entry.array());
+        }
+
+        /** Whether this is a write that reads stored values for its response alone. */
+        boolean onlyReturnsValues() {
+            return proposal instanceof ModelProposal.OfStore write
+                    && ((write.command() instanceof Put put && put.prevKv() && !put.ignoreValue())
+                            || (write.command() instanceof DeleteRange delete && delete.prevKv()));
         }
 
         ResultLimit limit() {

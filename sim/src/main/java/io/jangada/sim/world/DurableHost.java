@@ -20,7 +20,7 @@ final class DurableHost<R> implements MachineStorage.Host {
     private final Choice choice;
     private final DurabilityCheck check;
     private final MachineStorage<R> storage;
-    private final StoreDamage damage = new StoreDamage();
+    private final StoreDamage damage;
 
     /** The longest time that a flush of this host takes. */
     private final long flushDelayNanos;
@@ -37,12 +37,18 @@ final class DurableHost<R> implements MachineStorage.Host {
         this.host = host;
         this.choice = choice;
         this.check = check;
+        this.damage = new StoreDamage(host.number);
         this.flushDelayNanos = choice.spread(10 * FLUSH_DELAY_MIN_NANOS, FLUSH_DELAY_MAX_NANOS);
         this.storage = storage.apply(this);
     }
 
     StoreDamage damage() {
         return damage;
+    }
+
+    @Override
+    public boolean isDamaged() {
+        return damage.isPresent();
     }
 
     DurabilityCheck check() {

@@ -17,6 +17,11 @@ public interface MachineStorage<R> {
         /** Now and then ends the process here, by throwing an {@link Error}, and counts that. */
         void crashPoint(DurableCase reached);
 
+        /** Whether the store has unreadable data now. */
+        default boolean isDamaged() {
+            return false;
+        }
+
         /** Draws how many of the unflushed writes survive a crash; often none or all. */
         default int drawSurviving(int unflushed) {
             return switch (choice().below(3)) {

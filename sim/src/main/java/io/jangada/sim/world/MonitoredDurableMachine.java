@@ -4,6 +4,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.Patcher;
 import io.jangada.node.SeekableImage;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.world.SnapshotFailures.Purpose;
@@ -95,6 +96,11 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     @Override
     public @Nullable String damage() {
         return host.damage().describe();
+    }
+
+    @Override
+    public Patcher patcher() {
+        return host.damage();
     }
 
     @Override

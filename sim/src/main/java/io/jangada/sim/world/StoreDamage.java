@@ -1,9 +1,15 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.Patcher;
+import io.jangada.raft.Bytes;
+
 import org.jspecify.annotations.Nullable;
 
-/** Unreadable data in one host's durable state machine. It outlives processes, until a restore. */
-final class StoreDamage {
+/**
+ * Unreadable data in one host's durable state machine. It outlives processes, until a restore or a
+ * patch. Each host is damaged in another part.
+ */
+final class StoreDamage implements Patcher {
     /** What a command throws that needs the unreadable data. */
     static final class UnreadableException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -13,8 +19,19 @@ final class StoreDamage {
         }
     }
 
+    private final Bytes part;
+    private boolean patchable;
     private boolean present;
     private long neededFromIndex = Long.MAX_VALUE;
+
+    StoreDamage(int host) {
+        this.part = Bytes.owned(new byte[] {(byte) host});
+    }
+
+    /** Lets a peer's copy of the part repair the damage. */
+    void allowPatches() {
+        patchable = true;
+    }
 
     /**
      * @param neededFromIndex the commands from this index on need the data
@@ -45,5 +62,27 @@ final class StoreDamage {
         if (index >= neededFromIndex) {
             throw new UnreadableException(index);
         }
+    }
+
+    @Override
+    public @Nullable Bytes request() {
+        return present && patchable ? part : null;
+    }
+
+    @Override
+    public Bytes read(Bytes request) {
+        return request;
+    }
+
+    @Override
+    public void apply(Bytes patch) {
+        if (patch.equals(part)) {
+            clear();
+        }
+    }
+
+    @Override
+    public boolean isWorking() {
+        return false;
     }
 }

@@ -20,7 +20,8 @@ import java.util.TreeSet;
 /**
  * Damages the stores of any members, and checks that they keep serving (J1), take turns (J2) and
  * are repaired (J3). On a minority the damage stays until a restore, and commands may need it. On
- * the others it ends with the faults, as if a compaction had discarded it.
+ * the others it ends with the faults, as if a compaction had discarded it. In some runs patches can
+ * repair it, and then it stays on all members.
  */
 final class StoreDamageInjector implements Extension, HealingGoal {
     private static final long INTERVAL_MAX_NANOS = 10_000_000_000L;
@@ -48,6 +49,12 @@ final class StoreDamageInjector implements Extension, HealingGoal {
     public void begin() {
         var unused = world.withHealingGoal(this);
         scheduleDamage();
+        if (world.choice("store patches").happens(0.3)
+                && !world.setup().changes()
+                && world.hosts().size() > 1) {
+            world.hosts().forEach(host -> of(host).allowPatches());
+            return;
+        }
         world.eventQueue()
                 .at(
                         world.setup().troubled(),
