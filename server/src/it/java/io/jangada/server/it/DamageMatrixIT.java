@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 final class DamageMatrixIT {
     private static final Path MANUAL = Path.of("../docs/operations.md");
 
+    /** Selects cells of the whole matrix by {@code KIND:DAMAGE}. */
+    private static final String CELLS = System.getProperty("damage.cells", ".*");
+
     @TempDir private Path folder;
 
     private record Cell(DataFileKind kind, FileDamage damage) {
@@ -55,9 +58,11 @@ final class DamageMatrixIT {
         check(
                 topology,
                 Stream.of(DataFileKind.values())
+                        .filter(kind -> topology != Topology.ONE || !kind.needsPeers())
                         .flatMap(kind ->
                                 Stream.of(FileDamage.values())
                                         .map(damage -> new Cell(kind, damage)))
+                        .filter(cell -> cell.text().matches(CELLS))
                         .toList());
     }
 

@@ -7,6 +7,7 @@ import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Members;
 import io.jangada.server.FreePorts;
+import io.jangada.server.datadir.CorruptAlarmFile;
 
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -50,7 +53,9 @@ final class DamageScenario implements AutoCloseable {
 
     private static final int MARKED_KEY = 5;
     private static final int VALUE_BYTES = 9000;
+    private static final int REPAIR_ATTEMPTS_MAX = 20;
     private static final int SEARCH_BYTES = 16 << 20;
+    private static final Pattern READMIT = Pattern.compile("jangada member readmit (\\p{XDigit}+)");
 
     private final Path folder;
     private final Path data;
@@ -83,9 +88,7 @@ final class DamageScenario implements AutoCloseable {
                 () -> victim.wasReady() && peers.stream().allMatch(InProcessMember::wasReady));
         IntStream.range(0, KEYS).forEach(this::write);
         writeUntilCompacted();
-        if (topology == Topology.THREE_WITH_ONE_DOWN) {
-            peers.removeLast().close();
-        }
+        stopAbsentPeer();
     }
 
     /** Afterwards only the store has the old keys. */
@@ -124,16 +127,28 @@ final class DamageScenario implements AutoCloseable {
                 });
     }
 
-    /** Runs one cell, and the manual's remedy if the member does not recover by itself. */
+    /** Runs one cell, and the printed advice if the member does not recover by itself. */
     Outcome run(DataFileKind kind, FileDamage damage) throws IOException {
+        if (kind == DataFileKind.REMOVED) {
+            return runRemoved(damage);
+        }
         IntStream.range(OLD_KEYS, KEYS).forEach(this::write);
         victim.close();
+        boolean alarmed = kind == DataFileKind.ALARM || kind == DataFileKind.ALARM_MIRROR;
+        if (alarmed) {
+            new CorruptAlarmFile(data).write(2);
+        } else if (kind == DataFileKind.REPAIRED) {
+            repairAnEntry();
+        }
         List<Path> files = chooseFiles(kind);
         for (Path file : files) {
             Files.copy(file, savedCopy(file), StandardCopyOption.REPLACE_EXISTING);
             long marked = findMarkedValue(file);
             damage.apply(
                     file, kind.isGroup() ? 0 : marked >= 0 ? marked : Files.size(file) * 51 / 100);
+        }
+        if (alarmed) {
+            assertThat(new CorruptAlarmFile(data).read()).as("the alarm's index").isEqualTo(2);
         }
         Outcome outcome = startAndRead();
         if (outcome != Outcome.SERVES && topology != Topology.ONE) {
@@ -149,26 +164,87 @@ final class DamageScenario implements AutoCloseable {
         return outcome;
     }
 
+    /** Leaves the stopped member with a copy of an entry. A checkpoint may make one needless. */
+    private void repairAnEntry() throws IOException {
+        for (int attempt = 0; attempt < REPAIR_ATTEMPTS_MAX; attempt++) {
+            Path segment = chooseFiles(DataFileKind.SEGMENT).getFirst();
+            FileDamage.FLIPPED_BIT.apply(segment, findMarkedValue(segment));
+            assertThat(startAndRead()).isEqualTo(Outcome.SERVES);
+            victim.close();
+            for (Path copy : DataFileKind.REPAIRED.find(data)) {
+                if (findMarkedValue(copy) >= 0) {
+                    return;
+                }
+            }
+            assertThat(startAndRead()).isEqualTo(Outcome.SERVES);
+            IntStream.range(MARKED_KEY - attempt % 3, KEYS).forEach(this::write);
+            victim.close();
+        }
+        throw new AssertionError("the member keeps no copy of a repaired entry");
+    }
+
+    /** The member stays removed, so no other row can follow this one. */
+    private Outcome runRemoved(FileDamage damage) throws IOException {
+        if (victim.lastLine() == null) {
+            startAbsentPeer();
+            Client operator = peers.getFirst().client();
+            Await.sparingly(
+                    "the member is removed",
+                    () -> {
+                        try {
+                            operator.members().members().stream()
+                                    .filter(member -> member.name().equals("m0"))
+                                    .forEach(member -> operator.removeMember(member.id()));
+                        } catch (CallException _) {
+                            // The leader refuses until it has heard from both peers for a while.
+                        }
+                        return victim.lastLine() != null;
+                    });
+            stopAbsentPeer();
+        }
+        victim.close();
+        Path marker = chooseFiles(DataFileKind.REMOVED).getFirst();
+        damage.apply(marker, Files.size(marker) / 2);
+        Outcome outcome = startAndRead();
+        assertThat(victim.lastLine()).contains("removed");
+        assertThat(victim.wasReady()).isFalse();
+        return outcome;
+    }
+
+    private void startAbsentPeer() {
+        if (topology == Topology.THREE_WITH_ONE_DOWN) {
+            peers.add(start(2));
+        }
+    }
+
+    private void stopAbsentPeer() {
+        if (topology == Topology.THREE_WITH_ONE_DOWN) {
+            peers.removeLast().close();
+        }
+    }
+
     /** Re-admission needs a quorum of the others, so a member that is down returns for it. */
     private void readmit() throws IOException {
+        Matcher command = READMIT.matcher(victim.advice());
+        assertThat(command.find()).as("a command in: %s", victim.advice()).isTrue();
+        long id = Long.parseUnsignedLong(command.group(1), 16);
         if (victim.lastLine() != null) {
+            assertThat(victim.advice())
+                    .contains(
+                            "move " + data.resolve("member") + " out of",
+                            "--initial-cluster-state existing");
+            flags.add("--initial-cluster-state=existing");
             victim.close();
             deleteTree(data.resolve("member"));
             victim = start(0);
         }
-        if (topology == Topology.THREE_WITH_ONE_DOWN) {
-            peers.add(start(2));
-        }
+        startAbsentPeer();
         Client operator = peers.getFirst().client();
         Await.sparingly(
                 "the member is re-admitted",
                 () -> {
                     try {
-                        for (Members.Member member : operator.members().members()) {
-                            if (member.name().equals("m0")) {
-                                Members _ = operator.readmitMember(member.id());
-                            }
-                        }
+                        Members _ = operator.readmitMember(id);
                         return true;
                     } catch (CallException _) {
                         restartIfStopped();
@@ -182,9 +258,7 @@ final class DamageScenario implements AutoCloseable {
                     return victim.wasReady() && IntStream.range(0, KEYS).allMatch(this::canRead);
                 });
         writeUntilCompacted();
-        if (topology == Topology.THREE_WITH_ONE_DOWN) {
-            peers.removeLast().close();
-        }
+        stopAbsentPeer();
     }
 
     private void restartIfStopped() {

@@ -26,11 +26,15 @@ enum DataFileKind {
             "member/store/(reserve|engine-\\d+/(DAMAGED|IDENTITY|LOCK|LOG.*|OPTIONS-\\d+|\\d+\\.log))"),
     HINTS("`blackbox`, `commit`, `lock`", "member/(blackbox|commit|lock)"),
     DERIVED("`../cluster`, `../peers`", "cluster|peers"),
-    INCARNATION("`../incarnation`", "incarnation");
+    INCARNATION("`../incarnation`", "incarnation"),
+    ALARM("`alarm`", "member/alarm"),
+    ALARM_MIRROR("`../alarm`", "alarm"),
+    REPAIRED("`repaired-…`", "member/repaired-\\w+"),
+    REMOVED("`../removed`", "removed");
 
     /** Unfinished files, and what the repair of an earlier cell leaves behind. */
     private static final String LEFTOVER =
-            ".*\\.(tmp|part|inactive)|member/(store/corrupt/|aside-|damaged-|repaired-).*";
+            ".*\\.(tmp|part|inactive)|member/(store/corrupt/|aside-|damaged-).*";
 
     /** They hold no data, and {@code MemberFolderTest} damages and deletes them. */
     private static final String PLACEHOLDER = "member/(wal|snap/placeholder|placeholders)";
@@ -48,6 +52,11 @@ enum DataFileKind {
     /** Whether the row stands for several files that hold no state, which are damaged together. */
     boolean isGroup() {
         return this == ENGINE_OTHER || this == HINTS || this == DERIVED;
+    }
+
+    /** Whether only a member with peers writes such a file. */
+    boolean needsPeers() {
+        return this == REPAIRED || this == REMOVED;
     }
 
     /** Returns the files of this kind, newest first. Fails if a file is of no known kind. */

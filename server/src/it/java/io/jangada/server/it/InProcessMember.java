@@ -1,6 +1,7 @@
 package io.jangada.server.it;
 
 import io.jangada.client.Client;
+import io.jangada.node.Stop;
 import io.jangada.server.FreePorts;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
@@ -21,7 +22,7 @@ final class InProcessMember implements AutoCloseable {
     private @Nullable MemberSupervisor supervisor;
     private volatile @Nullable String lastLine;
     private volatile boolean ready;
-    private volatile boolean refused;
+    private volatile String notReadyLine = "";
 
     InProcessMember(Path data, List<Integer> peerPorts, int index, List<String> flags) {
         String url = url(FreePorts.free());
@@ -44,11 +45,23 @@ final class InProcessMember implements AutoCloseable {
             MemberSupervisor started =
                     MemberSupervisor.start(
                             ConfigLoader.load(Flags.read(arguments, Map.of())),
-                            (reason, cause) -> lastLine = reason + ": " + cause);
+                            new RecordingStop());
             supervisor = started;
             Thread.ofPlatform().daemon().start(() -> run(started));
         } catch (StartupException failed) {
             lastLine = failed.userMessage();
+        }
+    }
+
+    private final class RecordingStop implements Stop {
+        @Override
+        public void fatal(String reason, @Nullable Throwable cause) {
+            lastLine = reason + ": " + cause;
+        }
+
+        @Override
+        public void removed(String reason) {
+            lastLine = reason;
         }
     }
 
@@ -58,8 +71,7 @@ final class InProcessMember implements AutoCloseable {
 
     private void run(MemberSupervisor started) {
         try {
-            started.run(
-                    line -> refused = line.contains("directory is refused"), () -> ready = true);
+            started.run(line -> notReadyLine = line, () -> ready = true);
         } catch (StartupException | InterruptedException ended) {
             lastLine = ended.toString();
         }
@@ -70,7 +82,13 @@ final class InProcessMember implements AutoCloseable {
     }
 
     boolean isRefused() {
-        return refused && !ready;
+        return notReadyLine.contains("directory is refused") && !ready;
+    }
+
+    /** What the member has last told its operator. */
+    String advice() {
+        String last = lastLine;
+        return last == null ? notReadyLine : last;
     }
 
     boolean wasReady() {

@@ -141,7 +141,10 @@ public record DataDirectory(
                             "data directory "
                                     + directory
                                     + ": "
-                                    + found.explainRefusal(store.explainRefusal(reason)));
+                                    + LostLogAdvice.append(
+                                            found.explainRefusal(store.explainRefusal(reason)),
+                                            directory,
+                                            bootstrap));
             case Opening.Recovered storage -> {
                 completeOpen(store, bootstrap, storage);
                 storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
