@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.apply.FragmentSnapshot;
+import io.jangada.node.internal.apply.HeaderSplitter;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
 import io.jangada.node.internal.apply.SnapshotTrigger;
@@ -77,7 +78,7 @@ public interface Loader {
      * {@code header} at the end, just before {@link #end} is called on {@code body}.
      */
     static Loader withHeader(Consumer<Bytes> header, Loader body) {
-        return new PrefixedSnapshot.SplittingLoader(header, body);
+        return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), body);
     }
 
     /**

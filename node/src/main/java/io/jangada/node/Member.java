@@ -25,6 +25,7 @@ import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.RaftStepper;
+import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotGuard;
@@ -436,7 +437,7 @@ public final class Member<R> {
      * StateMachine#applied}, or between two turns of the {@link #applier}.
      */
     public Bytes encodeSessions() {
-        return applier.state().sessions().encode();
+        return ByteQueue.join(applier.state().sessions().encode());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionCommand;
 import io.jangada.node.internal.session.SessionTable;
 import io.jangada.raft.Bytes;
@@ -125,9 +126,9 @@ public final class NodeState {
     }
 
     /** Encodes the state for a snapshot of cluster version 2 or higher, by section tag. */
-    SortedMap<Integer, Bytes> sections() {
-        SortedMap<Integer, Bytes> sections = new TreeMap<>();
-        sections.put(REMOVED_MEMBERS_SECTION, removedMembers.encode());
+    SortedMap<Integer, List<Bytes>> sections() {
+        SortedMap<Integer, List<Bytes>> sections = new TreeMap<>();
+        sections.put(REMOVED_MEMBERS_SECTION, List.of(removedMembers.encode()));
         if (!sessions.isEmpty()) {
             sections.put(SESSIONS_SECTION, sessions.encode());
         }
@@ -139,11 +140,12 @@ public final class NodeState {
      *
      * @throws IllegalArgumentException if a section is malformed or unknown
      */
-    void restore(int version, Map<Integer, Bytes> sections) {
-        Map<Integer, Bytes> unread = new TreeMap<>(sections);
-        Bytes removed = unread.remove(REMOVED_MEMBERS_SECTION);
-        removedMembers = removed == null ? RemovedMembers.NONE : RemovedMembers.decode(removed);
-        sessions.restore(unread.getOrDefault(SESSIONS_SECTION, Bytes.EMPTY));
+    void restore(int version, Map<Integer, ByteQueue> sections) {
+        Map<Integer, ByteQueue> unread = new TreeMap<>(sections);
+        ByteQueue removed = unread.remove(REMOVED_MEMBERS_SECTION);
+        removedMembers =
+                removed == null ? RemovedMembers.NONE : RemovedMembers.decode(removed.readAll());
+        sessions.restore(unread.getOrDefault(SESSIONS_SECTION, new ByteQueue()));
         unread.remove(SESSIONS_SECTION);
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException(

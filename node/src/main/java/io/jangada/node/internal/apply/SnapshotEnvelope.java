@@ -3,11 +3,14 @@ package io.jangada.node.internal.apply;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,11 +38,22 @@ public final class SnapshotEnvelope {
             NodeState state,
             Image machine) {
         Bytes table = deduplication.encode();
-        Bytes header =
+        List<Bytes> header =
                 state.clusterVersion() == ClusterVersion.INITIAL
-                        ? plainHeader(trigger, table)
+                        ? List.of(plainHeader(trigger, table))
                         : sectionedHeader(trigger, table, state);
-        return Image.withHeader(header, machine);
+        List<Bytes> parts = new ArrayList<>();
+        addWithLength(header, parts);
+        return LazyPrefix.of(parts, machine);
+    }
+
+    private static void addWithLength(List<Bytes> content, List<Bytes> to) {
+        to.add(encode(content.stream().mapToInt(Bytes::size).sum()));
+        to.addAll(content);
+    }
+
+    private static Bytes encode(int number) {
+        return Bytes.owned(ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
     }
 
     private static Bytes plainHeader(SnapshotTrigger trigger, Bytes table) {
@@ -49,19 +63,19 @@ public final class SnapshotEnvelope {
         return Bytes.owned(header.array());
     }
 
-    private static Bytes sectionedHeader(SnapshotTrigger trigger, Bytes table, NodeState state) {
-        SortedMap<Integer, Bytes> sections = state.sections();
-        sections.put(DEDUPLICATION_SECTION, table);
-        int sectionBytes =
-                sections.values().stream()
-                        .mapToInt(each -> SECTION_HEADER_BYTES + each.size())
-                        .sum();
-        ByteBuffer header = ByteBuffer.allocate(1 + Integer.BYTES + COUNTER_BYTES + sectionBytes);
-        header.put(SECTIONED_FORMAT).putInt(state.clusterVersion());
-        header.putLong(trigger.bytes()).putLong(trigger.entries());
-        sections.forEach(
-                (tag, content) -> content.writeTo(header.putInt(tag).putInt(content.size())));
-        return Bytes.owned(header.array());
+    private static List<Bytes> sectionedHeader(
+            SnapshotTrigger trigger, Bytes table, NodeState state) {
+        SortedMap<Integer, List<Bytes>> sections = state.sections();
+        sections.put(DEDUPLICATION_SECTION, List.of(table));
+        ByteBuffer fields = ByteBuffer.allocate(1 + Integer.BYTES + COUNTER_BYTES);
+        fields.put(SECTIONED_FORMAT).putInt(state.clusterVersion());
+        fields.putLong(trigger.bytes()).putLong(trigger.entries());
+        List<Bytes> header = new ArrayList<>(List.of(Bytes.owned(fields.array())));
+        sections.forEach((tag, content) -> {
+            header.add(encode(tag));
+            addWithLength(content, header);
+        });
+        return header;
     }
 
     /**
@@ -82,50 +96,42 @@ public final class SnapshotEnvelope {
             SnapshotTrigger trigger,
             NodeState state,
             Consumer<DeduplicationTable> onTable) {
+        state.sessions().prepareRestore();
         return new VersionCheck(state, header -> restore(header, trigger, state, onTable), machine);
     }
 
     private static void restore(
-            Bytes header,
+            ByteQueue header,
             SnapshotTrigger trigger,
             NodeState state,
             Consumer<DeduplicationTable> onTable) {
-        ByteBuffer fields = header.buffer();
-        byte format = header.isEmpty() ? 0 : fields.get();
+        byte format = header.size() == 0 ? 0 : header.readByte();
         boolean sectioned = format == SECTIONED_FORMAT;
-        int fixedBytes = 1 + (sectioned ? Integer.BYTES : 0) + COUNTER_BYTES;
+        int fixedBytes = (sectioned ? Integer.BYTES : 0) + COUNTER_BYTES;
         check(
                 (sectioned || format == PLAIN_FORMAT) && header.size() >= fixedBytes,
                 "is truncated or has an unknown version");
-        int clusterVersion = sectioned ? fields.getInt() : ClusterVersion.INITIAL;
+        int clusterVersion = sectioned ? header.readInt() : ClusterVersion.INITIAL;
         check(
                 !sectioned || clusterVersion > ClusterVersion.INITIAL,
                 "has the invalid cluster version " + clusterVersion);
-        long bytes = fields.getLong();
-        long entries = fields.getLong();
-        Bytes rest = header.slice(fixedBytes, header.size());
-        SortedMap<Integer, Bytes> sections = sectioned ? readSections(rest) : new TreeMap<>();
-        Bytes table = sectioned ? sections.getOrDefault(DEDUPLICATION_SECTION, Bytes.EMPTY) : rest;
-        sections.remove(DEDUPLICATION_SECTION);
-        onTable.accept(DeduplicationTable.decode(table));
+        long bytes = header.readLong();
+        long entries = header.readLong();
+        SortedMap<Integer, ByteQueue> sections = sectioned ? readSections(header) : new TreeMap<>();
+        ByteQueue table = sectioned ? sections.remove(DEDUPLICATION_SECTION) : header;
+        onTable.accept(DeduplicationTable.decode(table == null ? Bytes.EMPTY : table.readAll()));
         state.restore(clusterVersion, sections);
         trigger.restore(bytes, entries);
     }
 
-    private static SortedMap<Integer, Bytes> readSections(Bytes all) {
-        SortedMap<Integer, Bytes> sections = new TreeMap<>();
-        Bytes rest = all;
-        while (!rest.isEmpty()) {
+    private static SortedMap<Integer, ByteQueue> readSections(ByteQueue rest) {
+        SortedMap<Integer, ByteQueue> sections = new TreeMap<>();
+        while (rest.size() > 0) {
             check(rest.size() >= SECTION_HEADER_BYTES, "ends inside a section");
-            ByteBuffer fields = rest.buffer();
-            int tag = fields.getInt();
-            int length = fields.getInt();
-            check(length >= 0 && length <= fields.remaining(), "ends inside section " + tag);
-            int end = SECTION_HEADER_BYTES + length;
-            check(
-                    sections.put(tag, rest.slice(SECTION_HEADER_BYTES, end)) == null,
-                    "has section " + tag + " twice");
-            rest = rest.slice(end, rest.size());
+            int tag = rest.readInt();
+            int length = rest.readInt();
+            check(length >= 0 && length <= rest.size(), "ends inside section " + tag);
+            check(sections.put(tag, rest.split(length)) == null, "has section " + tag + " twice");
         }
         return sections;
     }
@@ -176,9 +182,9 @@ public final class SnapshotEnvelope {
         private final Loader next;
         private int version = ClusterVersion.INITIAL;
 
-        VersionCheck(NodeState state, Consumer<Bytes> header, IntFunction<Loader> machine) {
+        VersionCheck(NodeState state, Consumer<ByteQueue> header, IntFunction<Loader> machine) {
             this.state = state;
-            this.next = Loader.withHeader(header, new LazyLoader(() -> machine.apply(version)));
+            this.next = new HeaderSplitter(header, new LazyLoader(() -> machine.apply(version)));
         }
 
         @Override

@@ -21,7 +21,7 @@ final class SessionSnapshot {
     /** In the place of a response's length. */
     private static final int NOT_CACHED = -1;
 
-    private final ByteBuffer from;
+    private final ByteQueue from;
 
     /** A log entry belongs to one session and one request, and the table relies on that. */
     private final Set<Long> lastUsedIndexes = new HashSet<>();
@@ -29,7 +29,7 @@ final class SessionSnapshot {
     private final Set<Long> requestIndexes = new HashSet<>();
     private long cachedBytes;
 
-    private SessionSnapshot(ByteBuffer from) {
+    private SessionSnapshot(ByteQueue from) {
         this.from = from;
     }
 
@@ -39,32 +39,57 @@ final class SessionSnapshot {
                 + cachedBytes;
     }
 
-    static Bytes encode(Collection<Session> sessions) {
-        int size = 0;
-        for (Session session : sessions) {
-            size += SESSION_BYTES;
-            for (AppliedRequest request : session.requests.values()) {
-                size += REQUEST_BYTES + request.summary.size();
-                size += request.response == null ? 0 : request.response.size();
-            }
-        }
-        ByteBuffer to = ByteBuffer.allocate(size);
-        for (Session session : sessions) {
+    /**
+     * Returns consecutive parts. All but the shortest responses are parts themselves, not copies.
+     */
+    static List<Bytes> encode(Collection<Session> sessions) {
+        Encoder encoder = new Encoder();
+        sessions.forEach(encoder::write);
+        encoder.endPart();
+        return encoder.parts;
+    }
+
+    private static final class Encoder {
+        private static final int COPIED_BYTES_MAX = 64;
+
+        final List<Bytes> parts = new ArrayList<>();
+        private final ByteBuffer to = ByteBuffer.allocate(8 << 10);
+
+        void write(Session session) {
+            makeRoom(SESSION_BYTES);
             to.putLong(session.id.index()).putLong(session.id.nonce());
             to.putInt(session.idleTimeoutMillis).putLong(session.lastUsedIndex);
             to.putLong(session.firstIncomplete).putInt(session.requests.size());
-            session.requests.forEach((sequence, request) -> write(sequence, request, to));
+            session.requests.forEach(this::write);
         }
-        return Bytes.owned(to.array());
-    }
 
-    private static void write(long sequence, AppliedRequest request, ByteBuffer to) {
-        to.putLong(sequence).putLong(request.index).putLong(request.fingerprint);
-        request.summary.writeTo(to.put((byte) request.summary.size()));
-        if (request.response == null) {
-            to.putInt(NOT_CACHED);
-        } else {
-            request.response.writeTo(to.putInt(request.response.size()));
+        private void write(long sequence, AppliedRequest request) {
+            makeRoom(REQUEST_BYTES + request.summary.size() + COPIED_BYTES_MAX);
+            to.putLong(sequence).putLong(request.index).putLong(request.fingerprint);
+            request.summary.writeTo(to.put((byte) request.summary.size()));
+            Bytes response = request.response;
+            if (response == null) {
+                to.putInt(NOT_CACHED);
+            } else if (response.size() <= COPIED_BYTES_MAX) {
+                response.writeTo(to.putInt(response.size()));
+            } else {
+                to.putInt(response.size());
+                endPart();
+                parts.add(response);
+            }
+        }
+
+        private void makeRoom(int bytes) {
+            if (to.remaining() < bytes) {
+                endPart();
+            }
+        }
+
+        void endPart() {
+            if (to.position() > 0) {
+                parts.add(Bytes.copyOf(to.flip()));
+                to.clear();
+            }
         }
     }
 
@@ -73,9 +98,9 @@ final class SessionSnapshot {
      *
      * @throws IllegalArgumentException if the bytes are malformed or exceed a limit
      */
-    static List<Session> decode(Bytes bytes) {
+    static List<Session> decode(ByteQueue bytes) {
         try {
-            return new SessionSnapshot(bytes.buffer()).readSessions();
+            return new SessionSnapshot(bytes).readSessions();
         } catch (BufferUnderflowException truncated) {
             throw malformed("it is truncated", truncated);
         } catch (IllegalArgumentException invalid) {
@@ -86,7 +111,7 @@ final class SessionSnapshot {
     private List<Session> readSessions() {
         List<Session> sessions = new ArrayList<>();
         long previousIndex = 0;
-        while (from.hasRemaining()) {
+        while (from.size() > 0) {
             check(sessions.size() < SessionLimits.SESSIONS_MAX, "it has too many sessions");
             Session session = readSession();
             check(session.id.index() > previousIndex, "the sessions are out of order");
@@ -97,16 +122,16 @@ final class SessionSnapshot {
     }
 
     private Session readSession() {
-        SessionId id = new SessionId(from.getLong(), from.getLong());
-        Session session = new Session(id, from.getInt(), from.getLong());
+        SessionId id = new SessionId(from.readLong(), from.readLong());
+        Session session = new Session(id, from.readInt(), from.readLong());
         SessionCommand.Open.requireValid(Duration.ofMillis(session.idleTimeoutMillis));
         check(lastUsedIndexes.add(session.lastUsedIndex), "two sessions share a log index");
-        session.firstIncomplete = from.getLong();
-        int count = from.getInt();
+        session.firstIncomplete = from.readLong();
+        int count = from.readInt();
         check(session.firstIncomplete > 0 && count >= 0, "a session has a negative number");
         long previous = session.firstIncomplete - 1;
         for (int i = 0; i < count; i++) {
-            long sequence = from.getLong();
+            long sequence = from.readLong();
             check(
                     sequence > previous
                             && sequence - session.firstIncomplete < SessionLimits.WINDOW,
@@ -118,12 +143,12 @@ final class SessionSnapshot {
     }
 
     private AppliedRequest readRequest() {
-        long index = from.getLong();
+        long index = from.readLong();
         check(requestIndexes.add(index), "two requests share a log index");
         check(requestIndexes.size() <= SessionLimits.REQUESTS_MAX, "it has too many requests");
-        long fingerprint = from.getLong();
-        Bytes summary = readBytes(from.get(), SessionLimits.SUMMARY_BYTES_MAX);
-        int length = from.getInt();
+        long fingerprint = from.readLong();
+        Bytes summary = readBytes(from.readByte(), SessionLimits.SUMMARY_BYTES_MAX);
+        int length = from.readInt();
         if (length == NOT_CACHED) {
             return new AppliedRequest(index, fingerprint, summary, null);
         }
@@ -133,12 +158,9 @@ final class SessionSnapshot {
         return new AppliedRequest(index, fingerprint, summary, response);
     }
 
-    /** Copies, because a slice would keep the whole snapshot header in memory. */
     private Bytes readBytes(int length, int lengthMax) {
         check(length >= 0 && length <= lengthMax, "a summary or response has an invalid length");
-        byte[] bytes = new byte[length];
-        from.get(bytes);
-        return length == 0 ? Bytes.EMPTY : Bytes.owned(bytes);
+        return from.read(length);
     }
 
     private static void check(boolean holds, String what) {

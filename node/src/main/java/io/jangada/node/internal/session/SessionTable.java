@@ -129,8 +129,11 @@ public final class SessionTable {
         }
     }
 
-    /** Encodes the table for a snapshot. Equal tables have equal bytes, and an empty one none. */
-    public Bytes encode() {
+    /**
+     * Encodes the table for a snapshot, in consecutive parts that share its responses. Equal tables
+     * have equal bytes, and an empty one none.
+     */
+    public List<Bytes> encode() {
         return SessionSnapshot.encode(sessions());
     }
 
@@ -139,10 +142,20 @@ public final class SessionTable {
      *
      * @throws IllegalArgumentException if the bytes are malformed
      */
-    public void restore(Bytes bytes) {
-        List<Session> restored = SessionSnapshot.decode(bytes);
+    public void restore(ByteQueue bytes) {
         List.copyOf(sessions()).forEach(this::remove);
-        restored.forEach(this::add);
+        SessionSnapshot.decode(bytes).forEach(this::add);
+    }
+
+    public void restore(Bytes bytes) {
+        ByteQueue queue = new ByteQueue();
+        queue.add(bytes);
+        restore(queue);
+    }
+
+    /** Makes room for a snapshot's table. No request may be applied until that is restored. */
+    public void prepareRestore() {
+        sessions().forEach(session -> forget(session.requests));
     }
 
     /** An upper bound of the size of {@link #encode}. */

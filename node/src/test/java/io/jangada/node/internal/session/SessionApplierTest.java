@@ -107,10 +107,10 @@ class SessionApplierTest {
 
     /** Replaces the table with its own snapshot, which must not change what it does next. */
     private void restoreFromSnapshot() {
-        Bytes snapshot = table.encode();
+        Bytes snapshot = ByteQueue.join(table.encode());
         assertThat((long) snapshot.size()).isLessThanOrEqualTo(table.snapshotBytes());
         table.restore(snapshot);
-        assertThat(table.encode()).isEqualTo(snapshot);
+        assertThat(ByteQueue.join(table.encode())).isEqualTo(snapshot);
     }
 
     @Test
@@ -258,7 +258,7 @@ class SessionApplierTest {
         send(session, 1, 1, "a");
         apply(new SessionCommand.Close(session));
         assertThat(table.snapshotBytes()).isZero();
-        assertThat(table.encode()).isEqualTo(Bytes.EMPTY);
+        assertThat(ByteQueue.join(table.encode())).isEqualTo(Bytes.EMPTY);
     }
 
     @Test

@@ -85,7 +85,8 @@ class SessionFormatTest {
         table.use(session, 9, 5);
         table.remember(session, 6, new AppliedRequest(9, 2, Bytes.EMPTY, null));
         table.remember(session, 5, new AppliedRequest(8, 1, bytes("aa"), bytes("bbcc")));
-        assertThat(HexFormat.of().formatHex(table.encode().toArray())).isEqualTo(TABLE);
+        assertThat(HexFormat.of().formatHex(ByteQueue.join(table.encode()).toArray()))
+                .isEqualTo(TABLE);
     }
 
     @Test
@@ -131,7 +132,7 @@ class SessionFormatTest {
             Bytes snapshot = mutate(fuzz, TABLE);
             try {
                 table.restore(snapshot);
-                assertThat(table.encode()).isEqualTo(snapshot);
+                assertThat(ByteQueue.join(table.encode())).isEqualTo(snapshot);
             } catch (IllegalArgumentException malformed) {
                 assertThat(malformed).hasMessageContaining("session table is malformed");
             }
