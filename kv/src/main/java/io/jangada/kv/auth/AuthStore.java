@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -63,21 +64,29 @@ public final class AuthStore {
     private record IndexedState(State state, Map<String, PermittedRanges> allowed) {
         private static IndexedState of(State state) {
             Map<String, PermittedRanges> allowed = new TreeMap<>();
-            state.users.forEach((name, user) -> allowed.put(name, allowed(user, state)));
+            Map<String, PermittedRanges> byRole = new TreeMap<>();
+            state.permissions.forEach((role, granted) -> byRole.put(role, allowed(granted)));
+            state.users.forEach((name, user) -> allowed.put(name, allowed(user, byRole)));
             return new IndexedState(state, allowed);
         }
 
-        private static PermittedRanges allowed(User user, State state) {
+        private static PermittedRanges allowed(User user, Map<String, PermittedRanges> byRole) {
+            List<PermittedRanges> roles =
+                    user.roles.stream().map(byRole::get).filter(Objects::nonNull).toList();
+            return new PermittedRanges(
+                    KeyRangeSet.union(roles.stream().map(PermittedRanges::toRead).toList()),
+                    KeyRangeSet.union(roles.stream().map(PermittedRanges::toWrite).toList()));
+        }
+
+        private static PermittedRanges allowed(List<Permission> granted) {
             List<Span> toRead = new ArrayList<>();
             List<Span> toWrite = new ArrayList<>();
-            for (String role : user.roles) {
-                for (Permission one : state.permissions.getOrDefault(role, List.of())) {
-                    if (one.type().reads()) {
-                        toRead.add(one.span());
-                    }
-                    if (one.type().writes()) {
-                        toWrite.add(one.span());
-                    }
+            for (Permission one : granted) {
+                if (one.type().reads()) {
+                    toRead.add(one.span());
+                }
+                if (one.type().writes()) {
+                    toWrite.add(one.span());
                 }
             }
             return new PermittedRanges(new KeyRangeSet(toRead), new KeyRangeSet(toWrite));

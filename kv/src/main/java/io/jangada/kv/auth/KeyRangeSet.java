@@ -36,10 +36,21 @@ final class KeyRangeSet {
         }
     }
 
-    /** Sorted; no two overlap or touch. */
-    private final List<Interval> intervals = new ArrayList<>();
+    /** Each list is sorted, and no two of its intervals overlap or touch. */
+    private final List<List<Interval>> lists = new ArrayList<>(1);
+
+    private KeyRangeSet() {}
+
+    /** Shares the ranges of {@code sets}, so that each user of a role does not copy them. */
+    static KeyRangeSet union(List<KeyRangeSet> sets) {
+        KeyRangeSet union = new KeyRangeSet();
+        sets.forEach(set -> union.lists.addAll(set.lists));
+        return union;
+    }
 
     KeyRangeSet(List<Span> spans) {
+        List<Interval> intervals = new ArrayList<>();
+        lists.add(intervals);
         List<Interval> sorted =
                 spans.stream()
                         .map(Interval::of)
@@ -64,8 +75,11 @@ final class KeyRangeSet {
         if (wanted.isEmpty()) {
             wanted = Interval.of(Span.of(span.key()));
         }
-        Interval found = lastStartingBy(wanted.start);
-        return found != null && found.reaches(wanted.end);
+        Interval found = farthestContaining(wanted.start);
+        while (found != null && found.end != null && !found.reaches(wanted.end)) {
+            found = farthestContaining(found.end);
+        }
+        return found != null;
     }
 
     /**
@@ -77,8 +91,8 @@ final class KeyRangeSet {
     boolean coversAll(Function<Key, @Nullable Key> ceiling) {
         Key key = ceiling.apply(Key.EMPTY);
         while (key != null) {
-            Interval found = lastStartingBy(key);
-            if (found == null || !found.reaches(key.successor())) {
+            Interval found = farthestContaining(key);
+            if (found == null) {
                 return false;
             }
             key = found.end == null ? null : ceiling.apply(found.end);
@@ -86,7 +100,21 @@ final class KeyRangeSet {
         return true;
     }
 
-    private @Nullable Interval lastStartingBy(Key key) {
+    /** Returns the interval with {@code key} that ends last, or null if there is none. */
+    private @Nullable Interval farthestContaining(Key key) {
+        Interval farthest = null;
+        for (List<Interval> intervals : lists) {
+            Interval found = lastStartingBy(intervals, key);
+            if (found != null
+                    && (found.end == null || found.end.compareTo(key) > 0)
+                    && (farthest == null || found.reaches(farthest.end))) {
+                farthest = found;
+            }
+        }
+        return farthest;
+    }
+
+    private static @Nullable Interval lastStartingBy(List<Interval> intervals, Key key) {
         int low = 0;
         int high = intervals.size() - 1;
         while (low <= high) {

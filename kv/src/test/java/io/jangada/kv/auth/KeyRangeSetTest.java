@@ -58,6 +58,13 @@ final class KeyRangeSetTest {
             assertThat(new KeyRangeSet(granted).covers(wanted))
                     .as("seed %d: %s in %s", seed, wanted, granted)
                     .isEqualTo(expected);
+            int cut = random.nextInt(granted.size() + 1);
+            KeyRangeSet ofTwoRoles =
+                    KeyRangeSet.union(
+                            List.of(
+                                    new KeyRangeSet(granted.subList(0, cut)),
+                                    new KeyRangeSet(granted.subList(cut, granted.size()))));
+            assertThat(ofTwoRoles.covers(wanted)).as("seed %d", seed).isEqualTo(expected);
         }
         assertThat(covered).isBetween(1000, 19_000);
     }
