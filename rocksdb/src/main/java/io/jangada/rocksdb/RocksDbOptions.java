@@ -19,6 +19,8 @@ import org.rocksdb.WriteBufferManager;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 
 /**
  * The settings and the native memory that all engines of a directory share. One block cache holds
@@ -102,7 +104,7 @@ final class RocksDbOptions implements AutoCloseable {
                         // The top level of an index has whole keys, which may be large.
                         .setPinTopLevelIndexAndFilter(table != Table.KEYS);
         ColumnFamilyOptions options =
-                own(new ColumnFamilyOptions())
+                own(table == Table.KEYS ? countingIndexInFileSize() : new ColumnFamilyOptions())
                         .setWriteBufferSize(writeBufferBytes)
                         .setArenaBlockSize(64 << 10)
                         .setMaxWriteBufferNumber(2)
@@ -110,10 +112,25 @@ final class RocksDbOptions implements AutoCloseable {
                         .setCompressionType(CompressionType.LZ4_COMPRESSION);
         if (table == Table.KEYS) {
             format.setFilterPolicy(own(new BloomFilter(10))).setPartitionFilters(true);
+            // An index entry is long only if neighbouring keys share a long prefix. Store that
+            // once.
+            format.setIndexBlockRestartInterval(16).setMetadataBlockSize(16 << 10);
             options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.01);
             options.setMaxBytesForLevelBase(16L << 20).setTargetFileSizeBase(16L << 20);
         }
         return options.setTableFormatConfig(format);
+    }
+
+    /**
+     * A compaction holds a file's whole index in memory, uncompressed. With long keys that is far
+     * more than the compressed data, by which alone RocksDB would end the file.
+     */
+    private static ColumnFamilyOptions countingIndexInFileSize() {
+        Properties settings = new Properties();
+        settings.setProperty("target_file_size_is_upper_bound", "true");
+        return Objects.requireNonNull(
+                ColumnFamilyOptions.getColumnFamilyOptionsFromProps(settings),
+                "RocksDB does not know " + settings);
     }
 
     private static byte[] familyName(Table table) {
