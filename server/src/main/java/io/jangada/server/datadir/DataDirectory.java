@@ -18,6 +18,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.RaftShare;
 import io.jangada.transport.IncarnationFile;
 
 import org.jspecify.annotations.Nullable;
@@ -203,14 +204,14 @@ public record DataDirectory(
     /** Scales the WAL's queue and cache down to the heap. */
     private static Limits walLimits() {
         Limits defaults = Limits.DEFAULT;
-        long share = MemoryBudget.current().heapBytes() / 16;
+        RaftShare share = MemoryBudget.current().raftShare();
         return new Limits(
                 defaults.segmentBytes(),
                 defaults.identifierBytes(),
                 defaults.payloadBytesMax(),
-                Math.min(defaults.queueBytesMax(), share),
+                Math.min(defaults.queueBytesMax(), share.unwrittenBytes()),
                 defaults.batchBytesMax(),
-                Math.min(defaults.recentBytesMax(), share),
+                Math.min(defaults.recentBytesMax(), share.cachedBytes()),
                 defaults.fetchesMax(),
                 defaults.chunkBytes());
     }
