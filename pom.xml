@@ -49,7 +49,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.50.0</errorprone.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <grpc.version>1.86.0</grpc.version>
     <japicmp.version>0.27.0</japicmp.version>
@@ -75,8 +75,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <spring-security.version>7.0.10</spring-security.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <spring-security.version>7.2.0</spring-security.version>
     <!-- Where jars and lib/ go, below each module's target. ./jangada builds into /staged and installs only a complete build. -->
     <staging.path></staging.path>
     <test.heap>1g</test.heap>
