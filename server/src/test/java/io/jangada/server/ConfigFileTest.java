@@ -33,6 +33,22 @@ final class ConfigFileTest {
         return Flags.read(List.of("--config-file=" + file), Map.of());
     }
 
+    @Test
+    void socketOptionsAreTheSocketFlags() throws Exception {
+        Flags flags = read("socket-options:;  reuse-port: yes;  reuse-address: true;  linger: 1");
+
+        assertThat(flags.warnings())
+                .contains(
+                        "--socket-reuse-port is accepted and has no effect",
+                        "--socket-reuse-address is accepted and has no effect");
+        assertThat(flags.warnings())
+                .filteredOn(line -> line.contains("not a known setting"))
+                .singleElement()
+                .asString()
+                .startsWith("socket-options.linger in ");
+        assertThat(flags.notUnderstood()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

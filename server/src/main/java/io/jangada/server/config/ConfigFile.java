@@ -22,6 +22,7 @@ import java.util.TreeMap;
 final class ConfigFile {
     private static final String CLIENT_SECTION = "client-transport-security";
     private static final String PEER_SECTION = "peer-transport-security";
+    private static final String SOCKET_SECTION = "socket-options";
 
     /**
      * Keys of the two sections that etcd accepts and ignores. The first two come from old versions
@@ -92,10 +93,24 @@ final class ConfigFile {
         String flag = KnownFlags.canonicalName(key);
         if (KnownFlags.isKnown(flag) && !flag.equals(KnownFlags.CONFIG_FILE)) {
             set(flag, key, value);
+        } else if (key.equals(SOCKET_SECTION) && value instanceof MappingNode options) {
+            readSocketOptions(options);
         } else if (isCritical(key) && isEnabled(value)) {
             notUnderstood.add(key + " in " + file + " is not a known setting");
         } else if (!isEmpty(value) && value.getAnchor() == null) { // an anchor is for merging
             warnings.add(key + " in " + file + " is not a known setting");
+        }
+    }
+
+    private void readSocketOptions(MappingNode options) throws StartupException {
+        for (Map.Entry<String, Node> entry : yaml.entries(options).entrySet()) {
+            String flag = "socket-" + entry.getKey();
+            String path = SOCKET_SECTION + "." + entry.getKey();
+            if (KnownFlags.isKnown(flag)) {
+                set(flag, path, entry.getValue());
+            } else if (!isEmpty(entry.getValue())) {
+                warnings.add(path + " in " + file + " is not a known setting");
+            }
         }
     }
 
