@@ -67,6 +67,15 @@ public final class AsyncClient {
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
     }
 
+    /** Reads a range of keys in parts; see {@link Client#getStreamed}. */
+    public CompletableFuture<Result.Get> getStreamed(Operation.Get get) {
+        return call(
+                UnaryRpc.RANGE_STREAM,
+                ProtoMapper.toProto(namespace.addPrefix(get)),
+                response ->
+                        namespace.stripPrefix(ProtoMapper.fromProto(response.getRangeResponse())));
+    }
+
     /** Deletes a range of keys. */
     public CompletableFuture<Result.Delete> delete(Operation.Delete delete) {
         return call(

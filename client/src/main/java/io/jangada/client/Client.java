@@ -179,6 +179,15 @@ public final class Client implements AutoCloseable {
         return await(async.get(get));
     }
 
+    /**
+     * Like {@link #get(Operation.Get)}, but the server reads and sends the range in parts, which
+     * the client joins. It needs Jangada or etcd 3.7. The server rejects revision bounds, and any
+     * order other than ascending keys.
+     */
+    public Result.Get getStreamed(Operation.Get get) {
+        return await(async.getStreamed(get));
+    }
+
     /** Deletes one key. Deleting a key that does not exist is not an error. */
     public Result.Delete delete(String key) {
         return delete(Operation.Delete.of(Range.key(key)));
@@ -431,6 +440,7 @@ public final class Client implements AutoCloseable {
         private Duration timeout = TIMEOUT_DEFAULT;
         private Duration connectTimeout = CONNECT_TIMEOUT_DEFAULT;
         private @Nullable AuthenticateRequest login;
+        private @Nullable String token;
         private ClientTlsConfig tls = ClientTlsConfig.NONE;
         private boolean sessions = true;
 
@@ -475,6 +485,21 @@ public final class Client implements AutoCloseable {
         /** Sets the user to log in as while authentication is enabled; see {@link Users}. */
         public Builder user(String name, String password) {
             login = AuthenticateRequest.newBuilder().setName(name).setPassword(password).build();
+            return this;
+        }
+
+        /**
+         * Sets a token that was issued elsewhere, such as a JWT, to send in place of a login. The
+         * client cannot renew it, so calls fail once it has expired.
+         *
+         * @throws IllegalArgumentException if the token is empty or not printable ASCII
+         */
+        public Builder token(String text) {
+            if (!text.matches("[ -~]+")) {
+                throw new IllegalArgumentException(
+                        "a token must consist of printable ASCII characters");
+            }
+            token = text;
             return this;
         }
 
@@ -574,12 +599,15 @@ public final class Client implements AutoCloseable {
         /**
          * Creates the client. It connects on first use.
          *
-         * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, or a
-         *     TLS file cannot be used
+         * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, a TLS
+         *     file cannot be used, or both a user and a token are set
          */
         public Client build() {
             if (endpoints.isEmpty()) {
                 throw new IllegalArgumentException("at least one endpoint is required");
+            }
+            if (login != null && token != null) {
+                throw new IllegalArgumentException("a user and a token are mutually exclusive");
             }
             List<Endpoint> servers = endpoints.stream().map(Endpoint::parse).toList();
             List<ManagedChannel> channels =
@@ -596,6 +624,11 @@ public final class Client implements AutoCloseable {
                 TokenCredentials credentials =
                         new TokenCredentials(() -> logIn(anonymous, user, timeout));
                 connections = new ClusterConnections(servers, channels, selector, credentials);
+            } else if (token != null) {
+                CompletableFuture<String> fixed = CompletableFuture.completedFuture(token);
+                connections =
+                        new ClusterConnections(
+                                servers, channels, selector, new TokenCredentials(() -> fixed));
             }
             return new Client(
                     connections,

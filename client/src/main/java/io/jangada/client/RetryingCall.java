@@ -9,6 +9,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -204,7 +205,11 @@ final class RetryingCall<Q, R, T> {
                 rpc.requiresLeader()
                         ? REQUIRE_LEADER.interceptCall(rpc.method(), options, channel)
                         : channel.newCall(rpc.method(), options);
-        ClientCalls.asyncUnaryCall(call, request, new AttemptObserver(endpoint, sent));
+        boolean streamed = rpc.method().getType() == MethodType.SERVER_STREAMING;
+        ClientCalls.asyncUnaryCall(
+                streamed ? new MergingCall<>(call) : call,
+                request,
+                new AttemptObserver(endpoint, sent));
         // Only now, because a call that is cancelled before it starts never reports its end.
         var unused =
                 result.whenComplete((value, failure) -> {

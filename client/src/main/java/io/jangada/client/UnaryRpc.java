@@ -80,6 +80,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
@@ -117,6 +118,11 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable) {
 
     static final UnaryRpc<RangeRequest, RangeResponse> RANGE =
             new UnaryRpc<>(KVGrpc.getRangeMethod(), Retryable.ALWAYS);
+
+    /** A streaming method, whose responses {@link MergingCall} joins. */
+    static final UnaryRpc<RangeRequest, RangeStreamResponse> RANGE_STREAM =
+            new UnaryRpc<>(KVGrpc.getRangeStreamMethod(), Retryable.ALWAYS);
+
     static final UnaryRpc<PutRequest, PutResponse> PUT =
             new UnaryRpc<>(KVGrpc.getPutMethod(), Retryable.IN_SESSION);
     static final UnaryRpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =

@@ -232,7 +232,11 @@ public final class CommandRunner {
         try (Client client = connect(settings)) {
             switch (operation) {
                 case Operation.Put put -> printer.put(client.put(put));
-                case Operation.Get get -> printer.get(client.get(get));
+                case Operation.Get get ->
+                        printer.get(
+                                flags.isEnabled("--stream")
+                                        ? client.getStreamed(get)
+                                        : client.get(get));
                 case Operation.Delete delete -> printer.delete(client.delete(delete));
                 case Operation.Txn txn -> printer.txn(client.txn(txn));
             }
@@ -366,6 +370,9 @@ public final class CommandRunner {
             builder.user(
                     ByteText.decode(user.name()),
                     ByteText.decode(Objects.requireNonNullElse(user.password(), "")));
+        }
+        if (!settings.token().isEmpty()) {
+            builder.token(settings.token());
         }
         return builder.build();
     }

@@ -118,6 +118,12 @@ public final class CommandSpecs {
         addInherited(
                 root,
                 stringFlag(
+                        "--auth-jwt-token",
+                        "Send this token in place of logging in with --user (default: no token).",
+                        "<token>"));
+        addInherited(
+                root,
+                stringFlag(
                         "--cacert",
                         "Verify servers with the CA certificates in this PEM file (default: the"
                                 + " JDK's trust store).",
@@ -182,6 +188,11 @@ public final class CommandSpecs {
                         "Read the keys as they were at this revision (default: the latest).",
                         "<revision>"));
         addOption(get, booleanFlag("--keys-only", "Print only the keys."));
+        addOption(
+                get,
+                booleanFlag(
+                        "--stream",
+                        "Have the server send the range in parts. Needs Jangada or etcd 3.7."));
         addOption(
                 get,
                 booleanFlag("--count-only", "Print only the number of keys. Requires -w fields."));

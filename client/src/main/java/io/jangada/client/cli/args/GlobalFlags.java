@@ -21,11 +21,13 @@ import java.util.Map;
  * variable, else from its default.
  *
  * @param user the user to log in as; null for none
+ * @param token the token to send in place of a login; empty for none
  * @param commandTimeoutSet whether the user set the command timeout explicitly
  */
 public record GlobalFlags(
         List<String> endpoints,
         @Nullable Login user,
+        String token,
         ClientTlsConfig tls,
         Duration dialTimeout,
         Duration commandTimeout,
@@ -50,6 +52,7 @@ public record GlobalFlags(
                 Login.of(
                         stringFlag("user", "", flags, environment),
                         stringFlag("password", "", flags, environment)),
+                stringFlag("auth-jwt-token", "", flags, environment).strip(),
                 tls(flags, environment),
                 dialTimeout(stringFlag("dial-timeout", "2s", flags, environment)),
                 commandTimeout(stringFlag("command-timeout", "5s", flags, environment)),
@@ -125,14 +128,33 @@ public record GlobalFlags(
     /** Returns a copy with other endpoints. */
     public GlobalFlags withEndpoints(List<String> others) {
         return new GlobalFlags(
-                others, user, tls, dialTimeout, commandTimeout, commandTimeoutSet, format, hex);
+                others,
+                user,
+                token,
+                tls,
+                dialTimeout,
+                commandTimeout,
+                commandTimeoutSet,
+                format,
+                hex);
     }
 
-    /** Returns a copy with the user's password, prompting for it if none was given. */
+    /**
+     * Returns a copy with the user's password, prompting for it if none was given. A token replaces
+     * the user, as in etcdctl.
+     */
     public GlobalFlags promptForPassword(CommandConsole console) {
-        Login login = user == null ? null : user.promptForPassword(console);
+        Login login = user == null || !token.isEmpty() ? null : user.promptForPassword(console);
         return new GlobalFlags(
-                endpoints, login, tls, dialTimeout, commandTimeout, commandTimeoutSet, format, hex);
+                endpoints,
+                login,
+                token,
+                tls,
+                dialTimeout,
+                commandTimeout,
+                commandTimeoutSet,
+                format,
+                hex);
     }
 
     /**
