@@ -21,6 +21,7 @@ import io.jangada.raft.Bytes;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Encodes and decodes the commands in log entries; {@code database/DESIGN.md} gives the format. The
@@ -120,6 +121,16 @@ public final class Commands {
             case Disarm ignored -> {}
         }
         return to.bytes();
+    }
+
+    /**
+     * If a log entry changes users or roles, passes its caller and its command to {@code action}.
+     */
+    public static void ifAuthChange(Bytes entry, BiConsumer<Caller, AuthCommand> action) {
+        AuthCodec.CallerAndCommand opened = AuthCodec.splitCaller(entry);
+        if (opened.isAuth()) {
+            action.accept(opened.caller(), AuthCodec.decode(opened.command()));
+        }
     }
 
     /** Encodes a command that changes users or roles. */

@@ -1,5 +1,6 @@
 package io.jangada.server.http;
 
+import io.jangada.server.log.TlsHandshakeLog;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -7,10 +8,19 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 
-/** Closes a connection after an error. It warns only of errors that a client cannot cause. */
+/**
+ * Closes a connection after an error. It warns only of failed TLS handshakes and of errors that a
+ * client cannot cause.
+ */
 final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG =
             System.getLogger(ConnectionErrorHandler.class.getName());
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        TlsHandshakeLog.onEvent("client", context.channel(), event);
+        context.fireUserEventTriggered(event);
+    }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

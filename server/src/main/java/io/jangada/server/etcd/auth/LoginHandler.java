@@ -14,6 +14,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.JwtTokens;
+import io.jangada.server.log.UserText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
 
 /** Handles Authenticate calls: checks the password and issues a token. */
 final class LoginHandler {
+    private static final System.Logger LOG = System.getLogger(LoginHandler.class.getName());
+
     /** Far above any real name and password. A thousand waiting logins then take at most 64 MiB. */
     private static final int LOGIN_BYTES_MAX = 1 << 16;
 
@@ -49,6 +52,10 @@ final class LoginHandler {
     /** Called on the call's event loop. */
     void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
         if (request.getSerializedSize() > LOGIN_BYTES_MAX) {
+            logFailure(
+                    request.getName(),
+                    CallContext.current().clientAddress(),
+                    "the request is too large");
             out.onError(EtcdError.WRONG_PASSWORD.exception());
         } else {
             LoginAttempt login = new LoginAttempt(CallContext.current(), request, out);
@@ -87,6 +94,7 @@ final class LoginHandler {
 
         private void proceedAfter(long delayNanos) {
             if (delayNanos < 0) {
+                logFailure(user, from, "too many attempts");
                 out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             } else if (delayNanos > 0) {
                 Future<?> _ =
@@ -151,6 +159,7 @@ final class LoginHandler {
             }
             AuthStore.User known = state.users().get(user);
             if (known != null && known.hash().isEmpty()) {
+                logFailure(user, from, "the user has no password");
                 return Status.UNKNOWN
                         .withDescription(
                                 "auth: authentication failed, password was given for no password"
@@ -162,6 +171,7 @@ final class LoginHandler {
                 return null;
             }
             backoff.recordFailure(from, user);
+            logFailure(user, from, known == null ? "no such user" : "wrong password");
             return EtcdError.WRONG_PASSWORD.exception();
         }
 
@@ -195,6 +205,13 @@ final class LoginHandler {
             out.onNext(response(token));
             out.onCompleted();
         }
+    }
+
+    private static void logFailure(String user, InetAddress from, String reason) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "authentication failed for user %s from %s: %s"
+                        .formatted(UserText.quote(user), from.getHostAddress(), reason));
     }
 
     private static String passwordHash(AuthStore.State state, String user) {

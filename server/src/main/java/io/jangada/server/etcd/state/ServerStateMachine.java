@@ -45,7 +45,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     /** Observes what is applied, on the apply thread. It must not change replicated state. */
     public interface ApplyListener {
-        default void commandApplied(long index, Result result) {}
+        default void commandApplied(long index, Bytes command, Result result) {}
 
         default void batchApplied(long index) {}
 
@@ -214,7 +214,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             Result result = database.apply(index, command, budget);
             tokens.dropInvalidated();
             counters.recordApply(Commands.name(command), result, System.nanoTime() - startNanos);
-            listener.commandApplied(index, result);
+            listener.commandApplied(index, command, result);
             return result;
         }
         return EMPTY_RESULT;

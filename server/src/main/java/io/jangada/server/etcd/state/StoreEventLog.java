@@ -1,16 +1,22 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.database.Commands;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
+import io.jangada.kv.auth.AuthCommand;
+import io.jangada.kv.auth.Caller;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.server.log.UserText;
 
 import java.lang.System.Logger.Level;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Logs compactions of the key history and the quota alarm as commands are applied. Entries that
- * were already in the log at the start are replayed silently. The apply thread owns it.
+ * Logs compactions of the key history, changes of users and roles, and the quota alarm as commands
+ * are applied. Entries that were already in the log at the start are replayed silently. The apply
+ * thread owns it.
  */
 public final class StoreEventLog implements ServerStateMachine.ApplyListener {
     private static final System.Logger LOG = System.getLogger(StoreEventLog.class.getName());
@@ -51,10 +57,13 @@ public final class StoreEventLog implements ServerStateMachine.ApplyListener {
     }
 
     @Override
-    public void commandApplied(long index, Result result) {
+    public void commandApplied(long index, Bytes command, Result result) {
         if (result instanceof Result.CompactResult && index > recoveredIndex) {
             long revision = store.get().compactRevision();
             log(Level.INFO, "compacted the key history to revision " + revision, index, "");
+        } else if (result instanceof Result.Done && index > recoveredIndex) {
+            Commands.ifAuthChange(
+                    command, (caller, change) -> logAuthChange(index, caller, change));
         }
         checkAlarm(index);
     }
@@ -69,6 +78,14 @@ public final class StoreEventLog implements ServerStateMachine.ApplyListener {
         if (index > recoveredIndex) {
             log(Level.INFO, "learned that member " + member + " is named " + name, index, "");
         }
+    }
+
+    private void logAuthChange(long index, Caller caller, AuthCommand change) {
+        String by =
+                caller.name().isEmpty()
+                        ? ""
+                        : ", requested by user " + UserText.quote(caller.name());
+        log(Level.INFO, AuthChangeText.describe(change), index, by);
     }
 
     /** An alarm that is still raised when the replay ends is logged once. */
