@@ -12,6 +12,7 @@ import io.jangada.server.etcd.Services;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
 import io.jangada.server.http.ConnectionSteering;
+import io.jangada.server.http.ConnectionTable;
 import io.jangada.server.http.EventLoops;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.HttpHandler;
@@ -46,12 +47,12 @@ public final class ClientFrontend implements AutoCloseable {
 
     private final ServerConfig config;
     private final AdmissionController admission;
-    private final MemoryAccount memory;
+    private final ConnectionTable connections;
     private final List<HttpServer> servers = new ArrayList<>();
 
     private ClientFrontend(
             ServerConfig config, AdmissionController admission, MemoryAccount memory) {
-        this.memory = memory;
+        this.connections = new ConnectionTable(memory);
         this.config = config;
         this.admission = admission;
     }
@@ -140,7 +141,7 @@ public final class ClientFrontend implements AutoCloseable {
                                 config.streamsMax(),
                                 config.keepaliveInterval(),
                                 steering),
-                        memory,
+                        connections,
                         handler);
         servers.add(server);
         try {

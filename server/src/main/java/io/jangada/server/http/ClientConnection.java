@@ -1,5 +1,6 @@
 package io.jangada.server.http;
 
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.ClientMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 import javax.net.ssl.SSLSession;
@@ -19,12 +21,15 @@ final class ClientConnection {
     /** How long after the start of a drain a request that was already sent may still arrive. */
     static final long DRAIN_MILLIS = 200;
 
-    /** The limit on the headers of one request. */
-    static final int HEADER_BYTES_MAX = 8192;
+    /** An entry of a refused call's headers, without its text. */
+    private static final int HEADER_FIELD_BYTES = 64;
 
     /** The user events that the server fires in a connection's pipeline. */
     enum Event {
-        DRAIN
+        DRAIN,
+
+        /** The socket closes right after this event. */
+        EVICT
     }
 
     final Channel channel;
@@ -33,24 +38,92 @@ final class ClientConnection {
     final InetAddress address;
     final ClientMemory memory;
     final StallMonitor stalls;
+    final ConnectionTable table;
+    final ConnectionTable.Entry entry;
+    final ConnectionMeter meter;
 
     /** Set before the first request. Other threads also read it. */
     volatile @Nullable SslHandler tls;
 
     private final Runnable flush = this::flush;
     private boolean flushScheduled;
+    private long writes;
+    private long refusedBytes;
 
     ClientConnection(
-            Channel channel, HttpHandler handler, Executor blockingExecutor, ClientMemory memory) {
-        this.memory = memory;
+            Channel channel,
+            HttpHandler handler,
+            Executor blockingExecutor,
+            HttpServer server,
+            ConnectionTable table) {
+        this.table = table;
+        this.memory = table.account().newClient();
         this.stalls = new StallMonitor(channel.eventLoop());
         this.channel = channel;
-        this.handler = handler;
+        this.handler = new Admission(handler);
         this.blockingExecutor = blockingExecutor;
         this.address =
                 channel.remoteAddress() instanceof InetSocketAddress remote
                         ? remote.getAddress()
                         : InetAddress.getLoopbackAddress();
+        CallMemory owner = new CallMemory(memory, channel.eventLoop(), 0, () -> false);
+        this.entry = table.add(server, owner, () -> channel.eventLoop().execute(this::evict));
+        this.meter = new ConnectionMeter(this, owner);
+        ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
+    }
+
+    /** Keeps the reserve for vital calls, and counts refused calls, which have no reservation. */
+    private final class Admission implements HttpHandler {
+        private final HttpHandler routes;
+
+        Admission(HttpHandler routes) {
+            this.routes = routes;
+        }
+
+        @Override
+        public void handle(HttpExchange exchange) {
+            if (!entry.isInReserve()
+                    || table.tryCharge(entry)
+                    || VitalRoutes.contains(exchange.target())) {
+                routes.handle(exchange);
+            } else {
+                routes.refuse(exchange);
+            }
+        }
+
+        @Override
+        public void refuse(HttpExchange exchange) {
+            long bytes = heapBytesOf(exchange);
+            refusedBytes += bytes;
+            exchange.whenEnded(() -> refusedBytes -= bytes);
+            routes.refuse(exchange);
+        }
+
+        private static long heapBytesOf(HttpExchange refused) {
+            long bytes = CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES;
+            for (Map.Entry<CharSequence, CharSequence> field : refused.headers()) {
+                bytes += HEADER_FIELD_BYTES + field.getKey().length() + field.getValue().length();
+            }
+            return bytes;
+        }
+    }
+
+    /** Returns the heap of the refused calls whose responses are unsent. */
+    long refusedBytes() {
+        return refusedBytes;
+    }
+
+    /** Returns how often a flush was asked for, which every write of a call does. */
+    long writes() {
+        return writes;
+    }
+
+    /** Closes at once. An HTTP/2 client is told which of its calls it can safely repeat. */
+    void evict() {
+        if (channel.isActive()) {
+            channel.pipeline().fireUserEventTriggered(Event.EVICT);
+            closeSocket(channel);
+        }
     }
 
     @Nullable SSLSession sslSession() {
@@ -63,6 +136,7 @@ final class ClientConnection {
      * system call. Flushing at once would also run the callbacks of other requests inside this one.
      */
     void scheduleFlush() {
+        writes++;
         if (!flushScheduled) {
             flushScheduled = true;
             channel.eventLoop().execute(flush);

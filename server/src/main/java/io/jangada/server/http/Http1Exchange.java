@@ -24,9 +24,15 @@ import io.netty.util.concurrent.Future;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An exchange over HTTP/1.0 or HTTP/1.1. It ends when its response is written. */
 final class Http1Exchange extends HttpExchange {
+    /** The start of a target that is a whole URL. Its host counts (RFC 9112, section 3.2.2). */
+    private static final Pattern ABSOLUTE_FORM =
+            Pattern.compile("(?i)https?://(?:[^/?@]*+@)?([^/?]*+)/?");
+
     private final HttpRequest request;
     private final Http1Handler http1;
     private boolean keepsConnection;
@@ -41,9 +47,18 @@ final class Http1Exchange extends HttpExchange {
     }
 
     private static Http2Headers convertHeaders(HttpRequest request) {
-        Http2Headers headers =
-                new DefaultHttp2Headers(false).method(request.method().name()).path(request.uri());
+        String target = request.uri();
         String host = request.headers().get(HttpHeaderNames.HOST);
+        if (!target.startsWith("/")) {
+            Matcher absolute = ABSOLUTE_FORM.matcher(target);
+            if (absolute.lookingAt()) {
+                host = absolute.group(1);
+                target = "/" + target.substring(absolute.end());
+                request.headers().set(HttpHeaderNames.HOST, host);
+            }
+        }
+        Http2Headers headers =
+                new DefaultHttp2Headers(false).method(request.method().name()).path(target);
         if (host != null) {
             headers.authority(host);
         }
@@ -116,7 +131,7 @@ final class Http1Exchange extends HttpExchange {
             HttpUtil.setTransferEncodingChunked(response, chunked);
             keepsConnection &= chunked;
         }
-        keepsConnection &= !http1.isDraining();
+        keepsConnection &= !http1.isLastRequest();
         if (!keepsConnection) {
             response.headers().set(HttpHeaderNames.CONNECTION, "close");
         } else if (!request.protocolVersion().isKeepAliveDefault()) {

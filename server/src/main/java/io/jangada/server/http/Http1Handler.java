@@ -1,23 +1,22 @@
 package io.jangada.server.http;
 
+import io.jangada.server.memory.MemoryKind;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -25,85 +24,136 @@ import java.util.concurrent.TimeUnit;
  * Serves one HTTP/1.1 connection, one request at a time. It stops reading while a pipelined request
  * or a paused body waits. Owned by the connection's event loop.
  */
-final class Http1Handler extends ChannelInboundHandlerAdapter {
-    private static final int REQUEST_LINE_BYTES_MAX = 4096;
-    private static final int CHUNK_BYTES_MAX = 64 << 10;
+final class Http1Handler extends ChannelInboundHandlerAdapter implements ConnectionMeter.Protocol {
+    static final long HALF_CLOSED_POLL_MILLIS = 100;
 
     private final ClientConnection connection;
-    private final Queue<HttpObject> waiting = new ArrayDeque<>();
+    private final Http1Decoder decoder;
     private @Nullable Http1Exchange current;
-    private boolean advancing;
+    private boolean handling;
+    private boolean inputEnded;
     private boolean draining;
     private boolean closed;
 
     private Http1Handler(ClientConnection connection) {
         this.connection = connection;
+        this.decoder = new Http1Decoder(connection.meter, this::acceptsInput);
     }
 
     /** Returns the handlers of a new connection, in the order of the pipeline. */
     static List<ChannelHandler> newHandlers(ClientConnection connection) {
-        HttpDecoderConfig limits =
-                new HttpDecoderConfig()
-                        .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
-                        .setMaxHeaderSize(ClientConnection.HEADER_BYTES_MAX)
-                        .setMaxChunkSize(CHUNK_BYTES_MAX);
-        return List.of(
-                new HttpResponseEncoder(),
-                new HttpRequestDecoder(limits),
-                new Http1Handler(connection));
+        if (connection.channel.config() instanceof DuplexChannelConfig socket) {
+            socket.setAllowHalfClosure(true);
+        }
+        Http1Handler http1 = new Http1Handler(connection);
+        return List.of(new HttpResponseEncoder(), http1.decoder, http1);
+    }
+
+    private boolean acceptsInput() {
+        return !closed && (current == null || !current.body.isComplete());
+    }
+
+    /** A request's body has a transfer of its own. */
+    @Override
+    public boolean awaitsInput(boolean hasUndecodedInput) {
+        return current == null && (hasUndecodedInput || decoder.isInsideHead());
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!closed && message instanceof HttpObject part) {
-            waiting.add(part);
-            advance();
-        } else {
+        handling = true;
+        try {
+            if (!closed && message instanceof HttpObject part) {
+                handle(part);
+            }
+        } finally {
+            handling = false;
             ReferenceCountUtil.release(message);
         }
+        boolean _ = finishExchange();
+        updateReading();
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        updateReading();
     }
 
     /** Handles what has arrived, as far as the current exchange allows. */
     void advance() {
-        if (advancing) {
+        if (handling) {
             return;
         }
-        advancing = true;
-        try {
-            while (finishExchange() && !waiting.isEmpty()) {
-                HttpObject part = waiting.remove();
-                try {
-                    handle(part);
-                } finally {
-                    ReferenceCountUtil.release(part);
-                }
-            }
-        } finally {
-            advancing = false;
+        if (finishExchange() && connection.meter.decodeWaitingInput()) {
+            closeIfInputIsMissing();
         }
-        if (current == null || !current.isUpgraded()) {
-            boolean blocked = !waiting.isEmpty() || (current != null && current.body.hasBacklog());
+        updateReading();
+    }
+
+    /** A few waiting bytes do not stop the reading, which notices a client that has gone. */
+    private void updateReading() {
+        if (!closed && (current == null || !current.isUpgraded())) {
+            boolean blocked =
+                    acceptsInput()
+                            ? current != null && current.body.hasBacklog()
+                            : decoder.undecodedBytes() > ConnectionLimits.PIPELINED_BYTES_MAX;
             connection.channel.config().setAutoRead(!blocked);
         }
     }
 
-    /** Retires the current exchange if it is done. Returns whether more input can be handled. */
+    /** Retires the current exchange if it is done, and returns whether it was. */
     private boolean finishExchange() {
-        if (current != null && current.body.isComplete()) {
-            if (!current.hasEnded()) {
-                return false;
-            }
-            if (draining || !current.keepsConnection()) {
-                close();
-            }
-            current = null;
+        Http1Exchange exchange = current;
+        if (exchange == null || !exchange.body.isComplete() || !exchange.hasEnded()) {
+            return false;
         }
-        return !closed;
+        current = null;
+        if (isLastRequest() || !exchange.keepsConnection()) {
+            close();
+        }
+        return true;
+    }
+
+    private void closeIfInputIsMissing() {
+        if (inputEnded && acceptsInput()) {
+            close();
+        }
+    }
+
+    /**
+     * A client that has ended its input may wait for its responses, or may have gone. Only a write
+     * tells which, so a call that may stay silent, such as a watch or a lock, ends as in etcd.
+     */
+    private void checkHalfClosed(long earlierWrites, long silentMillis) {
+        Http1Exchange exchange = current;
+        if (closed || exchange == null) {
+            return;
+        }
+        long writes = connection.writes();
+        long silent = writes == earlierWrites ? silentMillis : 0;
+        boolean staysOpen =
+                connection.memory.usedBytes(MemoryKind.STREAMS) > 0
+                        && !VitalRoutes.contains(exchange.target());
+        if (staysOpen
+                || exchange.isUpgraded()
+                || silent > TimeUnit.SECONDS.toMillis(Transfer.IDLE_SECONDS_MAX)) {
+            connection.evict();
+        } else {
+            Runnable again = () -> checkHalfClosed(writes, silent + HALF_CLOSED_POLL_MILLIS);
+            Future<?> _ =
+                    exchange.eventLoop()
+                            .schedule(again, HALF_CLOSED_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     private void handle(HttpObject part) {
         if (part instanceof HttpRequest request) {
+            if (!connection.entry.tryBeginCall()) {
+                close();
+                return;
+            }
             current = new Http1Exchange(connection, request, this);
+            current.whenEnded(connection.entry::endCall);
             current.begin();
         }
         Http1Exchange exchange = current;
@@ -120,8 +170,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    boolean isDraining() {
-        return draining;
+    boolean isLastRequest() {
+        return draining || decoder.isFramingAmbiguous();
     }
 
     private void close() {
@@ -129,13 +179,21 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         ChannelFuture _ = connection.channel.close();
     }
 
-    /** HTTP/1.1 cannot announce a shutdown, so an idle connection is closed after a short delay. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event != ClientConnection.Event.DRAIN) {
+        if (event == ClientConnection.Event.DRAIN) {
+            drain(context);
+        } else if (event instanceof ChannelInputShutdownEvent && !inputEnded) {
+            inputEnded = true;
+            closeIfInputIsMissing();
+            checkHalfClosed(connection.writes(), 0);
+        } else {
             context.fireUserEventTriggered(event);
-            return;
         }
+    }
+
+    /** HTTP/1.1 cannot announce a shutdown, so an idle connection is closed after a short delay. */
+    private void drain(ChannelHandlerContext context) {
         draining = true;
         Runnable closeIfIdle =
                 () -> {
@@ -152,8 +210,6 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         closed = true;
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
         if (current != null) {
             current.end();
         }

@@ -5,8 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -24,6 +26,7 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,30 +35,26 @@ import java.util.concurrent.TimeUnit;
  * Serves one HTTP/2 connection: turns each stream into an {@link HttpExchange}. Framing, header
  * compression and flow control are Netty's. Owned by the connection's event loop.
  */
-final class Http2Handler extends Http2ConnectionHandler {
+final class Http2Handler extends Http2ConnectionHandler implements ConnectionMeter.Protocol {
     /** What a request may send before its memory is reserved. grpc-go starts with the same. */
     static final int STREAM_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
     /** Refilled as the bytes arrive, so that waiting streams never stop the others. */
     private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
 
-    /**
-     * The limit on stream resets per window. A client cancels every call that times out, and
-     * closing its connection would leave the outcome of its other calls unknown. A higher rate is a
-     * rapid reset attack (CVE-2023-44487).
-     */
-    private static final int RESETS_MAX = 10_000;
-
-    private static final int RESETS_WINDOW_SECONDS = 10;
-
     /** How long a dismissed client has to notice. It is generous, because no shutdown waits. */
     private static final long DISMISS_MILLIS = 2000;
 
-    final ReadGate readGate = new ReadGate();
+    final ReadGate readGate;
 
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionSteering steering;
+    private final Http2FrameScanner frames = new Http2FrameScanner(this::countFrame);
+    private final FloodGuard floodGuard;
+
+    /** The streams of the current read that were refused with a body, which needs a window. */
+    private final List<Http2Stream> refusedStreams = new ArrayList<>();
 
     private Http2Handler(
             Http2ConnectionDecoder decoder,
@@ -66,6 +65,9 @@ final class Http2Handler extends Http2ConnectionHandler {
         super(decoder, encoder, settings);
         this.steering = steering;
         this.client = client;
+        this.readGate = new ReadGate(client.meter);
+        this.floodGuard = new FloodGuard(client.channel.eventLoop().ticker().nanoTime());
+        gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);
         this.exchangeKey = connection().newKey();
         StreamListener listener = new StreamListener();
         decoder.frameListener(listener);
@@ -74,7 +76,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     /** Returns the handlers of a new connection, in the order of the pipeline. */
     static List<ChannelHandler> newHandlers(ClientConnection client, HttpServer.Settings settings) {
-        Http2Handler http2 = new Builder(client, settings.steering()).build(settings.streamsMax());
+        Http2Handler http2 = create(client, settings);
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
                 ? List.of(http2.readGate, http2)
@@ -82,6 +84,108 @@ final class Http2Handler extends Http2ConnectionHandler {
                         new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS),
                         http2.readGate,
                         http2);
+    }
+
+    /** Netty's builder would add its own flood limits, which ordinary clients of etcd exceed. */
+    private static Http2Handler create(ClientConnection client, HttpServer.Settings settings) {
+        Http2Connection streams = new DefaultHttp2Connection(true);
+        // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
+        streams.remote()
+                .flowController(
+                        new DefaultHttp2RemoteFlowController(
+                                streams, new UniformStreamByteDistributor(streams)));
+        streams.local()
+                .flowController(
+                        new DefaultHttp2LocalFlowController(
+                                streams,
+                                DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
+                                /* autoRefillConnectionWindow= */ true));
+        streams.remote().maxActiveStreams(Math.clamp(settings.streamsMax(), 0, Integer.MAX_VALUE));
+        Http2ConnectionEncoder encoder =
+                new DefaultHttp2ConnectionEncoder(streams, ConnectionLimits.newHttp2Writer());
+        return new Http2Handler(
+                new DefaultHttp2ConnectionDecoder(
+                        streams, encoder, ConnectionLimits.newHttp2Reader()),
+                encoder,
+                new Http2Settings()
+                        .initialWindowSize(STREAM_WINDOW_BYTES)
+                        .maxConcurrentStreams(settings.streamsMax())
+                        .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX),
+                client,
+                settings.steering());
+    }
+
+    @Override
+    public boolean awaitsInput(boolean hasUndecodedInput) {
+        return hasUndecodedInput || frames.isPartial();
+    }
+
+    @Override
+    public long partialBytes() {
+        return (long) ConnectionMeter.DIRECT_WEIGHT * frames.headerBlockBytes();
+    }
+
+    @Override
+    public boolean hasOwnOutput() {
+        return true;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+        ByteBuf data = (ByteBuf) message;
+        frames.scan(data);
+        if (data.isReadable()
+                && !floodGuard.admit(client.writes(), context.executor().ticker().nanoTime())) {
+            data.release();
+            sendLastGoAway(context, Http2Error.ENHANCE_YOUR_CALM);
+            ClientConnection.closeSocket(context.channel());
+            return;
+        }
+        super.channelRead(context, data);
+        if (!refusedStreams.isEmpty() || !context.channel().isWritable()) {
+            flush(context); // Before the next read, which a lagging client does not get.
+            resetUnsentRefusals(context);
+        }
+    }
+
+    /** Netty has not seen the frames of this read yet. */
+    private void countFrame(byte type, int streamId, int payloadBytes) {
+        boolean isNew = streamId > connection().remote().lastStreamCreated();
+        if (type == Http2FrameTypes.HEADERS && isNew) {
+            floodGuard.onCall();
+        } else if (type == Http2FrameTypes.DATA && payloadBytes > 0) {
+            floodGuard.onRequestData();
+        } else if (type == Http2FrameTypes.RST_STREAM && isNew && !readGate.followsPause()) {
+            floodGuard.onCallAborted();
+        } else if (type != Http2FrameTypes.WINDOW_UPDATE || !client.entry.hasCalls()) {
+            floodGuard.onControlFrame();
+        }
+    }
+
+    /** A refused call has no memory in which to wait for a flow-control window. */
+    private void resetUnsentRefusals(ChannelHandlerContext context) {
+        for (Http2Stream stream : refusedStreams) {
+            if (encoder().flowController().hasFlowControlled(stream)) {
+                refuseStream(context, stream.id());
+            }
+        }
+        refusedStreams.clear();
+    }
+
+    private void refuseStream(ChannelHandlerContext context, int id) {
+        ChannelFuture _ =
+                resetStream(context, id, Http2Error.REFUSED_STREAM.code(), context.newPromise());
+    }
+
+    private void sendLastGoAway(ChannelHandlerContext context, Http2Error reason) {
+        ChannelFuture _ =
+                goAway(
+                        context,
+                        connection().remote().lastStreamCreated(),
+                        reason.code(),
+                        Unpooled.EMPTY_BUFFER,
+                        context.newPromise());
+        context.flush();
     }
 
     @Override
@@ -98,6 +202,8 @@ final class Http2Handler extends Http2ConnectionHandler {
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event == ClientConnection.Event.DRAIN) {
             drain(context, ClientConnection.DRAIN_MILLIS);
+        } else if (event == ClientConnection.Event.EVICT) {
+            sendLastGoAway(context, Http2Error.NO_ERROR);
         } else if (event instanceof IdleStateEvent idle && idle.isFirst()) {
             ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
             client.scheduleFlush();
@@ -157,8 +263,31 @@ final class Http2Handler extends Http2ConnectionHandler {
             Http2Exception.StreamException error) {
         Http2Stream stream = connection().stream(error.streamId());
         boolean closed = stream == null || stream.state() == Http2Stream.State.CLOSED;
-        if (!closed || error.error() != Http2Error.STREAM_CLOSED) {
-            super.onStreamError(context, outbound, cause, error);
+        if (closed && error.error() == Http2Error.STREAM_CLOSED) {
+            return;
+        }
+        if (!outbound && error.error() != Http2Error.REFUSED_STREAM) {
+            floodGuard.onCallAborted();
+        }
+        if (!outbound && !connection().streamMayHaveExisted(error.streamId())) {
+            openRejectedStream(context, error.streamId());
+        }
+        super.onStreamError(context, outbound, cause, error);
+    }
+
+    /** Netty would close the connection at the DATA of a stream that it has never opened. */
+    private void openRejectedStream(ChannelHandlerContext context, int id) {
+        Http2Connection.Endpoint<?> remote = connection().remote();
+        int streamsMax = remote.maxActiveStreams();
+        remote.maxActiveStreams(Integer.MAX_VALUE);
+        try {
+            remote.createStream(id, /* halfClosed= */ false);
+        } catch (Http2Exception invalid) {
+            if (!Http2Exception.isStreamError(invalid)) {
+                onError(context, false, invalid);
+            }
+        } finally {
+            remote.maxActiveStreams(streamsMax);
         }
     }
 
@@ -177,14 +306,22 @@ final class Http2Handler extends Http2ConnectionHandler {
             Http2Stream stream = connection().stream(id);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange == null) {
+                if (!client.entry.tryBeginCall()) {
+                    refuseStream(context, id);
+                    return;
+                }
                 exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
                 stream.setProperty(exchangeKey, exchange);
+                long refusedBefore = client.refusedBytes();
                 exchange.start();
+                if (client.refusedBytes() > refusedBefore
+                        && encoder().flowController().hasFlowControlled(stream)) {
+                    refusedStreams.add(stream);
+                }
             }
             if (endOfStream) {
                 exchange.body.receiveEnd();
             }
-            ReadGate.stopIfClientLags(context.channel());
         }
 
         @Override
@@ -209,50 +346,8 @@ final class Http2Handler extends Http2ConnectionHandler {
         public void onStreamClosed(Http2Stream stream) {
             if (stream.getProperty(exchangeKey) instanceof Http2Exchange exchange) {
                 exchange.end();
+                client.entry.endCall();
             }
-        }
-    }
-
-    private static final class Builder
-            extends AbstractHttp2ConnectionHandlerBuilder<Http2Handler, Builder> {
-        private final ClientConnection client;
-        private final ConnectionSteering steering;
-
-        Builder(ClientConnection client, ConnectionSteering steering) {
-            this.steering = steering;
-            this.client = client;
-        }
-
-        Http2Handler build(long streamsMax) {
-            Http2Connection streams = new DefaultHttp2Connection(true);
-            // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
-            streams.remote()
-                    .flowController(
-                            new DefaultHttp2RemoteFlowController(
-                                    streams, new UniformStreamByteDistributor(streams)));
-            streams.local()
-                    .flowController(
-                            new DefaultHttp2LocalFlowController(
-                                    streams,
-                                    DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
-                                    /* autoRefillConnectionWindow= */ true));
-            return connection(streams)
-                    .initialSettings(
-                            new Http2Settings()
-                                    .initialWindowSize(STREAM_WINDOW_BYTES)
-                                    .maxConcurrentStreams(streamsMax)
-                                    .maxHeaderListSize(ClientConnection.HEADER_BYTES_MAX))
-                    .decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
-                    .encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
-                    .build();
-        }
-
-        @Override
-        protected Http2Handler build(
-                Http2ConnectionDecoder decoder,
-                Http2ConnectionEncoder encoder,
-                Http2Settings settings) {
-            return new Http2Handler(decoder, encoder, settings, client, steering);
         }
     }
 }

@@ -40,7 +40,8 @@ public final class HttpServer implements AutoCloseable {
     /**
      * The limits of a server.
      *
-     * @param connectionsMax the number of open connections beyond which new ones are closed
+     * @param connectionsMax the number of open connections beyond which a new one replaces an idle
+     *     one, or is closed
      * @param streamsMax the number of concurrent requests on one HTTP/2 connection
      * @param keepaliveInterval how long an HTTP/2 connection may be silent before it is pinged, and
      *     then before it is closed; zero disables pings
@@ -73,7 +74,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private final Settings settings;
-    private final MemoryAccount memory;
+    private final ConnectionTable table;
     private final HttpHandler handler;
     private final Executor blockingExecutor = newBlockingExecutor();
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
@@ -82,8 +83,13 @@ public final class HttpServer implements AutoCloseable {
     private final AtomicLong nextLimitWarningNanos = new AtomicLong(System.nanoTime());
     private volatile boolean draining;
 
+    /** Creates a server that shares its account with no other. */
     public HttpServer(Settings settings, MemoryAccount memory, HttpHandler handler) {
-        this.memory = memory;
+        this(settings, new ConnectionTable(memory), handler);
+    }
+
+    public HttpServer(Settings settings, ConnectionTable table, HttpHandler handler) {
+        this.table = table;
         this.settings = settings;
         this.handler = handler;
     }
@@ -143,18 +149,21 @@ public final class HttpServer implements AutoCloseable {
             return;
         }
         if (connection instanceof SocketChannel tcp) {
-            tcp.config().setKeepAlive(true);
+            ConnectionLimits.enableKeepalive(tcp);
         }
         ClientConnection client =
-                new ClientConnection(connection, handler, blockingExecutor, memory.newClient());
-        connection
-                .pipeline()
-                .addLast(new ProtocolDetector(client, settings, port.plaintext(), port.tls()))
-                .addLast(new ConnectionErrorHandler());
+                new ClientConnection(connection, handler, blockingExecutor, this, table);
+        connection.pipeline().addLast(client.meter);
+        if (client.meter.tryGrow(ConnectionMeter.SOCKET_BYTES)) {
+            ProtocolDetector detector =
+                    new ProtocolDetector(client, settings, port.plaintext(), port.tls());
+            connection.pipeline().addLast(detector, new ConnectionErrorHandler());
+            client.meter.include(detector);
+        }
     }
 
     private boolean exceedsConnectionLimit() {
-        if (connections.size() <= settings.connectionsMax()) {
+        if (connections.size() <= settings.connectionsMax() || table.evictIdleOf(this)) {
             return false;
         }
         long now = System.nanoTime();

@@ -76,6 +76,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         boolean startsTls = in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD;
         if (tls != null && (startsTls || !plaintext)) {
+            if (!connection.meter.tryGrow(ConnectionMeter.TLS_BYTES)) {
+                return;
+            }
             SslHandler handler = tls.newHandler(context.alloc());
             handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             connection.tls = handler;
@@ -85,7 +88,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         } else if (in.readableBytes() >= Integer.BYTES) {
             if (in.getInt(in.readerIndex()) == HTTP2_PREFACE) {
                 onHttp2Preface(context, in.readableBytes());
-            } else {
+            } else if (connection.meter.tryGrow(ConnectionMeter.HTTP1_BYTES)) {
                 replaceWith(context, Http1Handler.newHandlers(connection));
             }
         }
@@ -113,8 +116,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             Runnable again = () -> startHttp2(context, delayMillis - DELAY_POLL_MILLIS);
             Future<?> _ =
                     context.executor().schedule(again, DELAY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-        } else {
+        } else if (connection.meter.tryGrow(ConnectionMeter.HTTP2_BYTES)) {
             replaceWith(context, Http2Handler.newHandlers(connection, settings));
+            boolean _ = connection.meter.decodeWaitingInput();
         }
     }
 
@@ -122,6 +126,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         for (ChannelHandler handler : handlers.reversed()) {
             context.pipeline().addAfter(context.name(), null, handler);
         }
+        handlers.forEach(connection.meter::include);
         context.pipeline().remove(this);
     }
 

@@ -21,6 +21,12 @@ public final class ClientMemory {
         return account;
     }
 
+    public long usedBytes(MemoryKind kind) {
+        synchronized (account) {
+            return usedBytes[Lane.indexOf(kind, true)] + usedBytes[Lane.indexOf(kind, false)];
+        }
+    }
+
     /** Returns an empty reservation, which the caller must close. */
     public Reservation newReservation(MemoryKind kind) {
         return new Reservation(this, account.laneFor(kind, 0));

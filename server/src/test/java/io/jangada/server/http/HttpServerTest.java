@@ -126,7 +126,7 @@ final class HttpServerTest {
     void keepsConnectionOpenAfterItsFirstBytes() {
         EmbeddedChannel client = connect(null);
         send(client, "GET /");
-        advance(client, 1_000_000);
+        advance(client, 20_000);
         assertThat(client.isOpen()).isTrue();
     }
 
@@ -152,7 +152,7 @@ final class HttpServerTest {
     @Test
     void servesPipelinedRequestsOneAtATime() {
         EmbeddedChannel client = connect(null);
-        send(client, get("/a") + get("/b"));
+        send(client, get("/a") + get("/b") + "\n".repeat(ConnectionLimits.PIPELINED_BYTES_MAX));
         assertThat(exchanges).extracting(HttpExchange::target).containsExactly("/a");
         assertThat(client.config().isAutoRead()).isFalse();
 
@@ -195,7 +195,7 @@ final class HttpServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4096, 0, 1, 414", "0, 8192, 1, 431", "0, 0, x, 400"})
+    @CsvSource({"32768, 0, 1, 414", "0, 32768, 1, 431", "0, 0, x, 400"})
     void rejectsAMalformedRequestAndCloses(int path, int header, String length, int status) {
         EmbeddedChannel client = connect(null);
         send(
@@ -264,29 +264,26 @@ final class HttpServerTest {
                         exchange.writeHeaders(
                                 new DefaultHttp2Headers()
                                         .status("200")
-                                        .add("a", "~".repeat(400_000)),
+                                        .add("a", "~".repeat(50_000)),
                                 true);
-        EmbeddedChannel client = connect(null);
+        TestConnection client = new TestConnection(server);
         send(client, PREFACE);
+        client.setSocketFull(true);
         AtomicInteger reads = new AtomicInteger();
-        ChannelHandler fullSocket =
+        ChannelHandler readCounter =
                 new ChannelOutboundHandlerAdapter() {
-                    @Override
-                    public void flush(ChannelHandlerContext context) {}
-
                     @Override
                     public void read(ChannelHandlerContext context) {
                         reads.incrementAndGet();
                     }
                 };
-        client.pipeline().addFirst(fullSocket);
+        client.pipeline().addFirst(readCounter);
         send(client, http2Get(1) + http2Get(3));
         assertThat(reads.getAndSet(0)).isPositive();
         send(client, http2Get(5));
         assertThat(reads).hasValue(0);
 
-        client.pipeline().remove(fullSocket);
-        client.flushOutbound();
+        client.setSocketFull(false);
         assertThat(client.config().isAutoRead()).isTrue();
     }
 
@@ -327,17 +324,12 @@ final class HttpServerTest {
                 exchange -> {
                     exchange.markShed();
                     exchange.writeHeaders(
-                            new DefaultHttp2Headers().status("200").add("a", "~".repeat(400_000)),
+                            new DefaultHttp2Headers().status("200").add("a", "~".repeat(50_000)),
                             true);
                 };
-        EmbeddedChannel client = connect(null);
+        TestConnection client = new TestConnection(server);
         send(client, PREFACE);
-        client.pipeline()
-                .addFirst(
-                        new ChannelOutboundHandlerAdapter() {
-                            @Override
-                            public void flush(ChannelHandlerContext context) {}
-                        });
+        client.setSocketFull(true);
         send(client, http2Get(1) + http2Get(3) + http2Get(5));
         advance(client, ReadGate.PAUSE_MILLIS);
         assertThat(client.config().isAutoRead()).isFalse();
