@@ -5,7 +5,6 @@ import static io.jangada.server.SessionCalls.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
@@ -40,7 +39,7 @@ final class StalledReadersTest {
     private static final String MEMORY = "jangada_response_memory_bytes";
     private static final int LARGE_KEYS = 160;
 
-    /** More than the 65,535 that this member can sort at once. */
+    /** More than the 65,536 that this member can sort at once. */
     private static final int SMALL_KEYS = 70_000;
 
     private static final RangeRequest LARGE = prefix("large/", "large0");
@@ -126,7 +125,7 @@ final class StalledReadersTest {
                         new Socket(member.address().getAddress(), member.address().getPort())) {
             connection.pauseNewStreams();
             CompletableFuture<RawHttp2Client.Response> first = connection.send(frames(LARGE));
-            MetricsScrape.await(member, MEMORY, bytes -> bytes > 400_000);
+            MetricsScrape.await(member, MEMORY, bytes -> bytes > 350_000);
             CompletableFuture<RawHttp2Client.Response> second = connection.send(frames(LARGE));
             String body = "{\"key\":\"bGFyZ2Uv\",\"range_end\":\"bGFyZ2Uw\"}";
             json.getOutputStream()
@@ -134,14 +133,14 @@ final class StalledReadersTest {
                             "POST /v3/kv/range HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: %d\r\n\r\n%s"
                                     .formatted(body.length(), body)
                                     .getBytes(StandardCharsets.UTF_8));
-            MetricsScrape.await(member, MEMORY, bytes -> bytes > 1_700_000);
+            MetricsScrape.await(member, MEMORY, bytes -> bytes > 1_100_000);
 
             // Small responses and writes go on. One that needs all the memory waits, and gets it.
             kv.put(SessionCalls.put("get", "v"));
             assertThat(kv.range(RangeRequest.newBuilder().setKey(text("get")).build()).getCount())
                     .isOne();
-            kv.put(SessionCalls.put("huge", "v".repeat(1 << 20)));
-            assertThat(rangeOnceThereIsRoom(prefix("huge", "")).getKvsCount()).isOne();
+            kv.put(SessionCalls.put("huge", "v".repeat(1_560_000)));
+            assertThat(kv.range(prefix("huge", "")).getKvsCount()).isOne();
             MetricsScrape.await(member, MEMORY, 0);
             engine.awaitNoPins();
 
@@ -155,16 +154,6 @@ final class StalledReadersTest {
                                     .get("grpc-status"))
                     .as("a later call on the same connection")
                     .hasToString("0");
-        }
-    }
-
-    /** On a loaded machine, the wait can end before the stalled calls have. */
-    private static RangeResponse rangeOnceThereIsRoom(RangeRequest request) {
-        try {
-            return kv.range(request);
-        } catch (StatusRuntimeException refused) {
-            assertThat(refused).hasMessageContaining("too many requests");
-            return kv.range(request);
         }
     }
 
@@ -183,7 +172,7 @@ final class StalledReadersTest {
             for (int i = 0; i < 3; i++) {
                 var _ = connection.send(frames(LARGE));
             }
-            MetricsScrape.await(member, MEMORY, bytes -> bytes > 1_300_000);
+            MetricsScrape.await(member, MEMORY, bytes -> bytes > 1_100_000);
 
             RangeResponse inPages =
                     kv.range(
@@ -196,7 +185,7 @@ final class StalledReadersTest {
             assertThat(inPages.getMore()).isTrue();
             assertThat(reserved())
                     .as("the stalled calls, which were not in the way")
-                    .isGreaterThan(1_300_000);
+                    .isGreaterThan(1_100_000);
         }
     }
 

@@ -62,9 +62,10 @@ public final class ClusterStateReader {
         CallContext call = CallContext.current();
         CompletableFuture<PeerReports.Round> round = sources.peers().collect();
         Runnable respond =
-                () ->
-                        ConsoleResponses.send(
-                                executor.responseMemory(), call, state(call, round.join()), out);
+                () -> {
+                    out.onNext(ConsoleJson.toStruct(state(call, round.join())));
+                    out.onCompleted();
+                };
         CompletableFuture<?> _ =
                 round.whenComplete((_, _) -> executor.readers().readKeys(call, out, respond));
     }

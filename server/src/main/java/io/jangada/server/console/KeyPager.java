@@ -73,7 +73,11 @@ final class KeyPager {
                 folders == null ? NO_FOLDERS : Math.max(0, (int) folders.getNumberValue());
         CallContext call = CallContext.current();
         Caller caller = AuthenticationInterceptor.caller(call);
-        executor.readers().scan(call, out, () -> send(call, page(caller, span, foldersAfter), out));
+        executor.startRead(
+                call,
+                /* cheap= */ false,
+                out,
+                () -> ConsoleJson.toStruct(page(caller, span, foldersAfter)));
     }
 
     private static Key key(Struct request, String field) {
@@ -132,9 +136,5 @@ final class KeyPager {
             }
         }
         return null;
-    }
-
-    private void send(CallContext call, KeyPage page, StreamObserver<Struct> out) {
-        ConsoleResponses.send(executor.responseMemory(), call, page, out);
     }
 }

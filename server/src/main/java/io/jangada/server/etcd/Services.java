@@ -32,7 +32,6 @@ import io.jangada.server.etcd.rpc.LearnerGate;
 import io.jangada.server.etcd.rpc.ReadinessGate;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequireLeaderGate;
-import io.jangada.server.etcd.rpc.ResponseMemory;
 import io.jangada.server.etcd.rpc.RootGate;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
@@ -191,10 +190,6 @@ public final class Services {
     /** See {@link ReadinessGate#abortOpenCalls}. */
     public void abortCallsThatReadTheStore() {
         readinessGate.abortOpenCalls();
-    }
-
-    public ResponseMemory responseMemory() {
-        return executor.responseMemory();
     }
 
     public MemoryAccount memory() {

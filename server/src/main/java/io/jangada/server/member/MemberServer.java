@@ -57,6 +57,7 @@ import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.frontend.ClientFrontend;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
@@ -479,7 +480,7 @@ public final class MemberServer implements AutoCloseable {
                                 config.dataDir(),
                                 config.dataDir().resolve(DataDirectory.STORE)),
                         config.extensiveMetrics());
-        machine.writeBudgets().setFreeBytes(services.responseMemory()::freeBytes);
+        machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
         MemberMetrics metrics =
                 new MemberMetrics(
                         replica,
@@ -491,7 +492,6 @@ public final class MemberServer implements AutoCloseable {
                                 peers::write,
                                 store::write,
                                 new CertificateMetrics(config.security())::write,
-                                services.responseMemory()::write,
                                 new MemoryMetrics(memory)::write,
                                 services.callCounter()::write));
         return new ClientSide(

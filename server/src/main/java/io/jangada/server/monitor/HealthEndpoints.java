@@ -121,7 +121,10 @@ public final class HealthEndpoints {
     }
 
     private void metrics(HttpExchange exchange) {
-        exchange.respond(HttpResponseStatus.OK, PrometheusWriter.CONTENT_TYPE, metrics.render());
+        String text = metrics.render();
+        if (exchange.reserveResponseOrRetry(text.length(), () -> metrics(exchange))) {
+            exchange.respond(HttpResponseStatus.OK, PrometheusWriter.CONTENT_TYPE, text);
+        }
     }
 
     private RouteHandler checks(String probe, List<String> names) {

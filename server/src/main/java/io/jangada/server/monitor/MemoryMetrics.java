@@ -41,6 +41,14 @@ public final class MemoryMetrics {
                 "jangada_memory_waiting_calls",
                 "Calls that wait for memory, by kind.",
                 account::waiterCount);
+        out.gauge(
+                "jangada_response_memory_bytes",
+                "Memory of the responses that clients have not read yet.",
+                account.usedBytes(MemoryKind.RESPONSES));
+        out.gauge(
+                "jangada_response_memory_max_bytes",
+                "Limit on the memory of the responses that clients have not read yet.",
+                account.bytesMax(MemoryKind.RESPONSES));
     }
 
     private static void byKind(

@@ -14,11 +14,14 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.etcd.rpc.ResponseMemory;
+import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,31 +36,30 @@ final class KvRead {
     /** Each attempt may sort up to this many times the keys of the one before. */
     private static final int KEYS_GROWTH = 8;
 
+    /** What a result on disk keeps of each pair; see {@link StoredPairs}. */
+    private static final int INDEX_BYTES_PER_KEY = 16;
+
     private final KvResponder<?> responder;
     private final CallContext call;
     private final Operation operation;
     private final Guard guard;
     private final Caller caller;
-    private final ReferencedPairsLimit referenced;
+    private final ResponseReservation reservation;
     private final boolean singleKeys;
 
     private long sortedKeysMax = ResultSizeLimits.UNRESERVED_KEYS;
-    private boolean waitedToSend;
+    private boolean sortsInPasses;
 
     /**
      * @param operation a valid {@link Range} or read-only {@link Txn}
      */
-    KvRead(
-            KvResponder<?> responder,
-            Operation operation,
-            Guard guard,
-            ReferencedPairsLimit referenced) {
+    KvRead(KvResponder<?> responder, Operation operation, Guard guard) {
         this.responder = responder;
         this.call = responder.call;
         this.operation = operation;
         this.guard = guard;
         this.caller = AuthenticationInterceptor.caller(call);
-        this.referenced = referenced;
+        this.reservation = new ResponseReservation(call, responder.out, this::startOnEventLoop);
         this.singleKeys = readsSingleKeys(operation);
     }
 
@@ -87,12 +89,12 @@ final class KvRead {
                 onDisk
                         ? ResultSizeLimits.onDisk(Long.MAX_VALUE).limitSortedKeys(sortedKeysMax)
                         : new ResultBudget(referencedMax, Long.MAX_VALUE, Long.MAX_VALUE);
-        if (sortedKeysMax >= sortLimit()) {
+        if (sortsInPasses) {
             budget.sortInPasses();
         }
         // A read has no leases, so the check does not touch the store.
         Refusal denied = guard.checkOperation(caller, operation, store);
-        switch (denied != null ? denied : execute(store, budget, mayBlock)) {
+        switch (denied != null ? denied : executeCharged(store, budget, mayBlock)) {
             case null ->
                     responder.executor.readers().readKeys(call, responder.out, () -> read(true));
             case Refusal refusal -> throw EtcdError.of(refusal).exception();
@@ -110,6 +112,17 @@ final class KvRead {
         }
     }
 
+    /** The few threads for scans bound what their keys take, so a scan need not wait for that. */
+    private @Nullable Result executeCharged(Store store, ResultBudget budget, boolean mayBlock) {
+        if (singleKeys) {
+            return execute(store, budget, mayBlock);
+        }
+        try (Reservation keys = call.memory().client().newReservation(MemoryKind.RESPONSES)) {
+            keys.forceResize(ResultSizeLimits.UNRESERVED_KEYS * INDEX_BYTES_PER_KEY);
+            return execute(store, budget, mayBlock);
+        }
+    }
+
     private @Nullable Result execute(Store store, ResultBudget budget, boolean mayBlock) {
         if (operation instanceof Txn txn) {
             return mayBlock ? store.txn(txn, budget) : store.tryTxn(txn, budget);
@@ -119,71 +132,48 @@ final class KvRead {
     }
 
     private void allowLargerSort() {
-        responder.reservation.clear();
-        long limit = sortLimit();
-        long fitsNow = memory().freeBytes() / ResultSizeLimits.SORT_BYTES_PER_KEY;
-        if (sortedKeysMax >= limit) {
+        if (sortsInPasses) {
             throw tooLarge(sortedKeysMax * ResultBudget.SORT_IN_PASSES_FACTOR + " sorted keys");
         }
+        call.memory().response().clear();
+        long limit = sortLimit();
+        long fitsNow =
+                memory().freeBytes(MemoryKind.RESPONSES) / ResultSizeLimits.SORT_BYTES_PER_KEY;
         sortedKeysMax =
                 Math.min(
                         limit, Math.clamp(fitsNow, 2 * sortedKeysMax, KEYS_GROWTH * sortedKeysMax));
-        readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
+        sortsInPasses = sortedKeysMax == limit;
+        reservation.readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
     }
 
     /** Returns the keys that one response may sort at once. */
     private long sortLimit() {
-        return memory().reservationBytesMax() / ResultSizeLimits.SORT_BYTES_PER_KEY;
+        long bytes =
+                Math.min(
+                        ResultSizeLimits.oneResponseBytesMax(memory().totalBytes()),
+                        memory().attainableBytes(MemoryKind.RESPONSES));
+        return bytes / ResultSizeLimits.SORT_BYTES_PER_KEY;
     }
 
     private void respond(Result.Answer result, boolean onDisk) {
         if (KvResponder.isWhole(result)) {
-            long bytes = responder.wholeBytes(result);
-            if (responder.reservation.tryResize(bytes)) {
+            if (reservation.reserveOrReadAgain(responder.wholeBytes(result))) {
                 responder.executor.replica().counters().recordResult(result);
                 responder.sendWhole(result);
-            } else {
-                waitToSend(bytes);
             }
             return;
         }
         KvResponder.Streamed response = responder.prepareStreamed(result, onDisk);
-        if (!responder.reservation.tryResize(response.bytes())) {
-            response.message().close();
-            waitToSend(response.bytes());
-        } else if (onDisk || referenced.tryReserve(call, result)) {
+        if (reservation.reserveOrReadAgain(response.bytes())) {
             responder.executor.replica().counters().recordResult(result);
             responder.sendStreamed(response.message());
         } else {
-            throw memory().exhausted();
+            response.message().close();
         }
     }
 
-    private void waitToSend(long bytes) {
-        if (waitedToSend) {
-            throw memory().exhausted();
-        }
-        waitedToSend = true;
-        long forScan = responder.reservation.bytes();
-        responder.reservation.clear();
-        // The result may have grown by the next attempt.
-        readAgainWith(Math.max(forScan, bytes + bytes / 16));
-    }
-
-    private void readAgainWith(long bytes) {
-        responder.reservation.awaitResize(
-                bytes,
-                granted -> {
-                    if (granted) {
-                        startOnEventLoop();
-                    } else {
-                        responder.out.onError(memory().exhausted());
-                    }
-                });
-    }
-
-    private ResponseMemory memory() {
-        return responder.executor.responseMemory();
+    private MemoryAccount memory() {
+        return responder.executor.memory();
     }
 
     private StatusRuntimeException tooLarge(String limit) {

@@ -11,11 +11,14 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseMemory;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.memory.HeapCost;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
@@ -30,7 +33,6 @@ final class KvResponder<T extends Message> {
     final CallContext call = CallContext.current();
     final RequestExecutor executor;
     final StreamObserver<T> out;
-    final ResponseReservation reservation;
 
     private final BiFunction<ResponseHeader, Result.Answer, T> toMessage;
 
@@ -44,7 +46,6 @@ final class KvResponder<T extends Message> {
         this.executor = executor;
         this.out = out;
         this.toMessage = toMessage;
-        this.reservation = executor.responseMemory().newReservation(call);
     }
 
     /** Returns whether the response to {@code result} is sent as one object. */
@@ -54,12 +55,11 @@ final class KvResponder<T extends Message> {
 
     /** Returns the memory to reserve for {@link #sendWhole}. */
     long wholeBytes(Result result) {
-        return ResponseMemory.costOfWhole(call, ResultMemory.loadedBytes(result));
+        return ResponseReservation.costOfWhole(call, ResultMemory.loadedBytes(result));
     }
 
     void sendWhole(Result.Answer result) {
         T message = toMessage.apply(executor.header(result.revision()), result);
-        reservation.watchWhole();
         out.onNext(message);
         out.onCompleted();
     }
@@ -77,16 +77,38 @@ final class KvResponder<T extends Message> {
             if (layout.bytes() > StreamedMessage.BYTES_MAX) {
                 throw messageTooLarge();
             }
+            // A store in memory has the element already.
+            long sharedBytes = onDisk ? 0 : HeapCost.ofArray(layout.elementBytesMax());
             return new Streamed(
                     new StreamedMessage(
                             layout, threadsFor(result), StoreReaders::statusOf, release),
-                    ResultMemory.heapBytes(result, onDisk)
+                    heldBytes(result, onDisk)
                             + ResultMemory.scanBytes(result)
-                            + StreamedMessage.workingBytes(layout, call.isJson()));
+                            + StreamedMessage.workingBytes(layout, call.isJson())
+                            - sharedBytes);
         } catch (RuntimeException | OutOfMemoryError failure) {
             release.run();
             throw failure;
         }
+    }
+
+    /**
+     * Returns the memory to reserve for keeping {@code result}. The pairs of a store in memory stay
+     * on the heap even if they are compacted meanwhile. They count at a rate at which {@link
+     * ResultSizeLimits#referencedBytesMax} fills the memory for responses.
+     */
+    long heldBytes(Result result, boolean onDisk) {
+        long own = ResultMemory.heapBytes(result, onDisk);
+        if (onDisk) {
+            return own;
+        }
+        MemoryAccount account = executor.memory();
+        double rate =
+                (double) account.bytesMax(MemoryKind.RESPONSES)
+                        / ResultSizeLimits.referencedBytesMax(MemoryBudget.current());
+        return Math.min(
+                own + (long) (ResultBudget.bytesOf(result) * rate),
+                ResultSizeLimits.oneResponseBytesMax(account.totalBytes()));
     }
 
     /** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
@@ -104,26 +126,8 @@ final class KvResponder<T extends Message> {
                 .asRuntimeException();
     }
 
-    /**
-     * Sends the response once there is memory for it, or else releases it and runs {@code giveUp}.
-     */
-    void sendWhenReserved(Streamed response, Runnable giveUp) {
-        StreamedMessage message = response.message();
-        call.whenEnded(message::close);
-        reservation.awaitResize(
-                response.bytes(),
-                granted -> {
-                    if (granted) {
-                        sendStreamed(message);
-                    } else {
-                        message.close();
-                        giveUp.run();
-                    }
-                });
-    }
-
     void sendStreamed(StreamedMessage message) {
-        reservation.watchStreamed(message);
+        call.whenEnded(message::close);
         message.sendTo(out);
         out.onCompleted();
     }

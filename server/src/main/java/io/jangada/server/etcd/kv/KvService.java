@@ -49,7 +49,6 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final RequestExecutor executor;
     private final Guard guard;
     private final CompactionProgress compactions;
-    private final ReferencedPairsLimit referenced = ReferencedPairsLimit.ofBudget();
 
     public KvService(RequestExecutor executor, Guard guard, CompactionProgress compactions) {
         this.executor = executor;
@@ -199,7 +198,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             Command command,
             StreamObserver<T> out,
             BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
-        new KvWrite(new KvResponder<>(executor, out, toResponse), referenced).propose(command);
+        new KvWrite(new KvResponder<>(executor, out, toResponse)).propose(command);
     }
 
     private <T extends Message> void read(
@@ -207,9 +206,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             Operation operation,
             StreamObserver<T> out,
             BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
-        KvRead read =
-                new KvRead(
-                        new KvResponder<>(executor, out, toResponse), operation, guard, referenced);
+        KvRead read = new KvRead(new KvResponder<>(executor, out, toResponse), operation, guard);
         if (serializable) {
             read.startOnEventLoop();
         } else {

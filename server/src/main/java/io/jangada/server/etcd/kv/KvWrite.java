@@ -9,39 +9,37 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseMemory;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
-import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.WriteBudgets;
+import io.jangada.server.memory.CallMemory;
 
 /**
  * One put, delete or writing transaction, from its proposal to its response. The limits on memory
  * affect only the response, never what the command does. Used by one thread at a time.
  */
 final class KvWrite implements RequestExecutor.ResultHandler {
-    /** A result up to this size is always reported. The limit on pending proposals bounds those. */
-    private static final long SHORT_RESULT_BYTES = 2048;
+    /** A result up to this size is covered by its call. */
+    private static final long SHORT_RESULT_BYTES = CallMemory.INCLUDED_BYTES;
 
     private final KvResponder<?> responder;
     private final CallContext call;
-    private final ResponseMemory memory;
-    private final ReferencedPairsLimit referenced;
+    private final CallMemory memory;
+
+    /** What the request holds for copies that are garbage once the command is applied. */
+    private final long spareBytes;
+
     private boolean onDisk;
 
-    KvWrite(KvResponder<?> responder, ReferencedPairsLimit referenced) {
+    KvWrite(KvResponder<?> responder) {
         this.responder = responder;
         this.call = responder.call;
-        this.memory = responder.executor.responseMemory();
-        this.referenced = referenced;
+        this.memory = call.memory();
+        this.spareBytes = memory.requestBytes() / 2;
     }
 
     void propose(Command command) {
-        if (memory.admitsWrite()) {
-            responder.executor.proposeWithHandler(call, command, responder.out, this);
-        } else {
-            responder.out.onError(memory.exhausted());
-        }
+        responder.executor.proposeWithHandler(call, command, responder.out, this);
     }
 
     /**
@@ -53,12 +51,9 @@ final class KvWrite implements RequestExecutor.ResultHandler {
             return result;
         }
         onDisk = responder.executor.replica().store().isOnDisk();
-        boolean fits =
-                KvResponder.isWhole(result)
-                        ? responder.reservation.tryResize(responder.wholeBytes(result))
-                        : responder.reservation.tryResize(ResultMemory.heapBytes(result, onDisk))
-                                && (onDisk || referenced.tryReserve(call, result));
-        if (fits) {
+        long bytes = responder.heldBytes(result, onDisk);
+        if (bytes <= Math.max(spareBytes, SHORT_RESULT_BYTES)
+                || memory.response().tryOverdraw(bytes)) {
             return result;
         }
         StoredPairs.release(result);
@@ -76,8 +71,29 @@ final class KvWrite implements RequestExecutor.ResultHandler {
         } else if (DatabaseResultCodec.isWithoutResponse(result)) {
             reportWithoutResponse(result);
         } else if (!call.hasEnded()) {
-            responder.reservation.forceGrowTo(responder.wholeBytes(result));
+            sendWhole(result);
+        }
+    }
+
+    private void sendWhole(Result.Answer result) {
+        long bytes = responder.wholeBytes(result);
+        if (bytes <= CallMemory.INCLUDED_BYTES
+                || (isShort(result) && memory.response().tryOverdraw(bytes))) {
             responder.sendWhole(result);
+        } else {
+            sendWhenReserved(result, bytes, () -> responder.sendWhole(result));
+        }
+    }
+
+    /** A write cannot run again, so it keeps its result while it waits. */
+    private void sendWhenReserved(Result.Answer result, long bytes, Runnable send) {
+        CallMemory.WaitListener listener =
+                granted -> {
+                    boolean reserved = granted || memory.response().tryOverdraw(bytes);
+                    call.runInContext(reserved ? send : () -> reportWithoutResponse(result));
+                };
+        if (memory.resizeOrWait(memory.response(), bytes, listener)) {
+            call.eventLoop().execute(send);
         }
     }
 
@@ -92,7 +108,9 @@ final class KvWrite implements RequestExecutor.ResultHandler {
             responder.out.onError(StoreReaders.statusOf(fault).asRuntimeException());
             return;
         }
-        responder.sendWhenReserved(response, () -> reportWithoutResponse(result));
+        call.whenEnded(response.message()::close);
+        sendWhenReserved(
+                result, response.bytes(), () -> responder.sendStreamed(response.message()));
     }
 
     private void reportWithoutResponse(Result.Answer result) {
@@ -108,7 +126,9 @@ final class KvWrite implements RequestExecutor.ResultHandler {
                      + " limits (2 GiB, %d keys scanned, or the free memory for responses; for more"
                      + " memory, %s) or needs corrupt data; do not retry it")
                         .formatted(
-                                result.revision(), WriteBudgets.SCANNED_KEYS_MAX, memory.advice());
+                                result.revision(),
+                                WriteBudgets.SCANNED_KEYS_MAX,
+                                responder.executor.memory().advice());
         responder.out.onError(Status.RESOURCE_EXHAUSTED.withDescription(text).asRuntimeException());
     }
 }

@@ -58,7 +58,6 @@ final class RangeStream {
     private long headerRevision;
     private boolean reading;
     private boolean ended;
-    private boolean waitedForMemory;
 
     /** A chunk that was read, and the step that advances the stream once it is sent. */
     private record Chunk(RangeResponse rest, List<KeyValue> pairs, Runnable advance) {}
@@ -76,7 +75,7 @@ final class RangeStream {
         this.range = range;
         this.denial = denial;
         this.out = out;
-        this.reservation = executor.responseMemory().newReservation(call);
+        this.reservation = new ResponseReservation(call, out, this::startRead);
         this.remainingSpan = range.span();
         this.remainingLimit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
         this.revision = range.revision();
@@ -107,7 +106,11 @@ final class RangeStream {
             return;
         }
         reading = true;
-        reservation.clear();
+        call.memory().response().clear();
+        startRead();
+    }
+
+    private void startRead() {
         executor.readers().scan(call, out, this::read);
     }
 
@@ -120,21 +123,8 @@ final class RangeStream {
         long bytes =
                 ResultMemory.heapBytes(pairs, onDisk)
                         + StreamedMessage.workingBytes(layout, call.isJson());
-        if (reservation.tryResize(bytes)) {
+        if (reservation.reserveOrReadAgain(bytes)) {
             call.eventLoop().execute(() -> send(chunk, layout));
-        } else if (waitedForMemory) {
-            throw executor.responseMemory().exhausted();
-        } else {
-            waitedForMemory = true;
-            reservation.awaitResize(bytes, this::readAgain);
-        }
-    }
-
-    private void readAgain(boolean granted) {
-        if (granted) {
-            executor.readers().scan(call, out, this::read);
-        } else {
-            out.onError(executor.responseMemory().exhausted());
         }
     }
 
@@ -207,14 +197,12 @@ final class RangeStream {
                         executor.readers().executor(),
                         StoreReaders::statusOf,
                         () -> call.eventLoop().execute(this::onChunkEncoded));
-        reservation.watchUnpinned(message);
         message.sendTo(out);
         chunk.advance.run();
     }
 
     private void onChunkEncoded() {
         reading = false;
-        waitedForMemory = false;
         readNextIfReady();
     }
 }

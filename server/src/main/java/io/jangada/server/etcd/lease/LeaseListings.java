@@ -11,7 +11,6 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.etcd.rpc.ResponseMemory;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.streaming.MessageLayout;
@@ -21,7 +20,8 @@ import java.util.List;
 
 /**
  * Sends the two responses that grow with the data: a lease's keys, and all leases. A long one is
- * streamed. The methods may wait for the disk, and throw the error of their call.
+ * streamed. The methods may wait for the disk, and throw the error of their call. One instance
+ * serves one attempt of a call.
  */
 final class LeaseListings {
     /** The most leases in a response that is sent as one object. */
@@ -30,10 +30,10 @@ final class LeaseListings {
     /** The heap of one element of such a response, beyond its encoding. */
     private static final int ELEMENT_BYTES = 128;
 
-    private final ResponseMemory memory;
+    private final ResponseReservation reservation;
 
-    LeaseListings(ResponseMemory memory) {
-        this.memory = memory;
+    LeaseListings(ResponseReservation reservation) {
+        this.reservation = reservation;
     }
 
     /** Sends {@code head} with the keys of its lease. */
@@ -106,10 +106,11 @@ final class LeaseListings {
 
     private <T extends Message> void sendWhole(
             CallContext call, T response, int elements, StreamObserver<T> out) {
-        long bytes = ResponseMemory.costOfWhole(call, response.getSerializedSize());
-        reserve(call, bytes + (long) ELEMENT_BYTES * elements).watchWhole();
-        out.onNext(response);
-        out.onCompleted();
+        long bytes = ResponseReservation.costOfWhole(call, response.getSerializedSize());
+        if (reservation.reserveOrReadAgain(bytes + (long) ELEMENT_BYTES * elements)) {
+            out.onNext(response);
+            out.onCompleted();
+        }
     }
 
     private void sendStreamed(
@@ -125,21 +126,16 @@ final class LeaseListings {
                                     + " message; ask without keys")
                     .asRuntimeException();
         }
-        ResponseReservation reservation =
-                reserve(call, heldBytes + StreamedMessage.workingBytes(layout, call.isJson()));
+        if (!reservation.reserveOrReadAgain(
+                heldBytes + StreamedMessage.workingBytes(layout, call.isJson()))) {
+            release.run();
+            return;
+        }
         StreamedMessage message =
                 new StreamedMessage(
                         layout, call.blockingExecutor(), StoreReaders::statusOf, release);
-        reservation.watchStreamed(message);
+        call.whenEnded(message::close);
         message.sendTo(out);
         out.onCompleted();
-    }
-
-    ResponseReservation reserve(CallContext call, long bytes) {
-        ResponseReservation reservation = memory.newReservation(call);
-        if (!reservation.tryResize(bytes)) {
-            throw memory.exhausted();
-        }
-        return reservation;
     }
 }

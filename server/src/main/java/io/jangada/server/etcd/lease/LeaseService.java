@@ -42,13 +42,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final RequestExecutor executor;
     private final LeaseRenewalBatcher renewals;
     private final Guard guard;
-    private final LeaseListings listings;
 
     public LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals, Guard guard) {
         this.executor = executor;
         this.renewals = renewals;
         this.guard = guard;
-        this.listings = new LeaseListings(executor.responseMemory());
     }
 
     @Override
@@ -172,7 +170,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         if (lease != null && seconds != LeaseExpirer.GONE) {
             response.setTTL(seconds).setGrantedTTL(lease.ttl());
             if (request.getKeys()) {
-                listings.sendKeys(call, store, response.build(), out);
+                Runnable again = () -> respondWithTimeToLive(call, request, seconds, out);
+                new LeaseListings(new ResponseReservation(call, out, again))
+                        .sendKeys(call, store, response.build(), out);
                 return;
             }
         }
@@ -198,15 +198,21 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private void sendLeases(CallContext call, StreamObserver<LeaseLeasesResponse> out) {
         Store store = executor.replica().store();
         List<Lease> leases = store.leases();
-        ResponseReservation sorting =
-                listings.reserve(call, (long) LeaseOrder.SORT_BYTES * leases.size());
+        ResponseReservation reservation =
+                new ResponseReservation(
+                        call, out, () -> leaseLeases(LeaseLeasesRequest.getDefaultInstance(), out));
+        // After a wait, the call keeps what it was granted for the response.
+        long sortBytes = (long) LeaseOrder.SORT_BYTES * leases.size();
+        if (!reservation.reserveOrReadAgain(
+                Math.max(sortBytes, call.memory().response().bytes()))) {
+            return;
+        }
         long[] ids = LeaseOrder.idsByExpiry(leases);
         checkRead(call, guard.isEnabled() ? Arrays.stream(ids).boxed().toList() : List.of(), store);
-        sorting.clear();
         LeaseLeasesResponse head =
                 LeaseLeasesResponse.newBuilder()
                         .setHeader(executor.header(store.revision()))
                         .build();
-        listings.sendLeases(call, ids, head, out);
+        new LeaseListings(reservation).sendLeases(call, ids, head, out);
     }
 }

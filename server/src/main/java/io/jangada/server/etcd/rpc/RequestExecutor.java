@@ -55,8 +55,6 @@ public final class RequestExecutor {
     private final Guard guard;
     private final MemoryAccount memory;
     private final HeapPool heapPool = new HeapPool(MemoryBudget.current().heapBytes());
-    private final ResponseMemory responseMemory =
-            ResponseMemory.of(MemoryBudget.current(), heapPool);
     private final StoreReaders readers = new StoreReaders();
 
     /** Takes over the result of a write, whose pairs may still be on disk. */
@@ -82,10 +80,6 @@ public final class RequestExecutor {
 
     public Replica replica() {
         return replica;
-    }
-
-    public ResponseMemory responseMemory() {
-        return responseMemory;
     }
 
     public MemoryAccount memory() {
@@ -130,12 +124,7 @@ public final class RequestExecutor {
                 command,
                 out,
                 result -> {
-                    T message = toResponse.apply(result);
-                    ResponseReservation reservation = responseMemory.newReservation(call);
-                    reservation.forceGrowTo(
-                            ResponseMemory.costOfWhole(call, message.getSerializedSize()));
-                    reservation.watchWhole();
-                    out.onNext(message);
+                    out.onNext(toResponse.apply(result));
                     out.onCompleted();
                 });
     }
@@ -455,33 +444,45 @@ public final class RequestExecutor {
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
         CallContext call = CallContext.current();
-        Runnable respond = () -> respond(call, read.get(), out, toResponse);
         awaitLinearizable(
                 out,
-                () -> {
-                    if (cheap) {
-                        call.eventLoop().execute(() -> StoreReaders.runHere(call, out, respond));
-                    } else {
-                        readers.scan(call, out, respond);
-                    }
-                });
+                () ->
+                        startRead(
+                                call,
+                                cheap,
+                                out,
+                                () -> {
+                                    Result result = read.get();
+                                    if (result instanceof Refusal refusal) {
+                                        throw EtcdError.of(refusal).exception();
+                                    }
+                                    return toResponse.apply((Result.Answer) result);
+                                }));
     }
 
-    private <T extends MessageLite> void respond(
-            CallContext call,
-            Result result,
-            StreamObserver<T> out,
-            Function<Result.Answer, T> toResponse) {
-        if (result instanceof Refusal refusal) {
-            throw EtcdError.of(refusal).exception();
+    /**
+     * Responds with the message that {@code read} builds or the status that it throws. It runs
+     * again if its message had to wait for memory. Thread-safe.
+     *
+     * @param cheap whether {@code read} may run on the event loop
+     */
+    public <T extends MessageLite> void startRead(
+            CallContext call, boolean cheap, StreamObserver<T> out, Supplier<T> read) {
+        ResponseReservation reservation =
+                new ResponseReservation(call, out, () -> startRead(call, cheap, out, read));
+        Runnable respond =
+                () -> {
+                    T message = read.get();
+                    long bytes = ResponseReservation.costOfWhole(call, message.getSerializedSize());
+                    if (reservation.reserveOrReadAgain(bytes)) {
+                        out.onNext(message);
+                        out.onCompleted();
+                    }
+                };
+        if (cheap) {
+            call.eventLoop().execute(() -> StoreReaders.runHere(call, out, respond));
+        } else {
+            readers.scan(call, out, respond);
         }
-        T message = toResponse.apply((Result.Answer) result);
-        ResponseReservation reservation = responseMemory.newReservation(call);
-        if (!reservation.tryResize(ResponseMemory.costOfWhole(call, message.getSerializedSize()))) {
-            throw responseMemory.exhausted();
-        }
-        reservation.watchWhole();
-        out.onNext(message);
-        out.onCompleted();
     }
 }

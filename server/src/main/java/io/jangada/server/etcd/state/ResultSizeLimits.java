@@ -13,8 +13,8 @@ public final class ResultSizeLimits {
     public static final long INLINE_BYTES_MAX = 256 << 10;
 
     /**
-     * A scan may collect this many keys without a reservation: few scans run at a time. A larger
-     * result in key order keeps none, and is scanned again while it is sent.
+     * A scan may collect this many keys without waiting for memory: few scans run at a time. A
+     * larger result in key order keeps none, and is scanned again while it is sent.
      */
     public static final long UNRESERVED_KEYS = 1 << 15;
 
@@ -34,14 +34,9 @@ public final class ResultSizeLimits {
                 .limitPayload(StreamedMessage.BYTES_MAX);
     }
 
-    /** Returns the memory for all responses in flight. At most half of it is direct memory. */
-    public static long responseBytesMax(MemoryBudget budget) {
-        return Math.min(budget.heapBytes() / 3, budget.directBytes() / 4 * 5);
-    }
-
-    /** Returns the part of {@code responseBytesMax} that one response may take. */
-    public static long oneResponseBytesMax(long responseBytesMax) {
-        return responseBytesMax / 4 * 3;
+    /** Returns the part of the memory account that one response may take. */
+    public static long oneResponseBytesMax(long accountBytes) {
+        return accountBytes / 2;
     }
 
     /**

@@ -43,7 +43,7 @@ public final class WriteBudgets {
 
     static WriteBudgets ofBudget() {
         MemoryBudget budget = MemoryBudget.current();
-        long all = ResultSizeLimits.oneResponseBytesMax(ResultSizeLimits.responseBytesMax(budget));
+        long all = ResultSizeLimits.oneResponseBytesMax(budget.accountBytes());
         return new WriteBudgets(ResultSizeLimits.referencedBytesMax(budget), () -> all);
     }
 
