@@ -13,6 +13,9 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.client.Client;
+import io.jangada.client.Permission;
+import io.jangada.client.Range;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.Version;
@@ -104,6 +107,62 @@ final class ServerEventsTest {
         String backup =
                 "sent a backup of revision 2" + WHEN + ": " + backupBytes + " bytes in format \\w+";
         assertThat(lines(SELF + backup)).hasSize(1);
+    }
+
+    @Test
+    void authChangesAndFailedLoginsAreLoggedWithoutSecrets() throws Exception {
+        try (TestMember member = start();
+                Client root = member.client().user("root", "secret").build()) {
+            member.enableAuth();
+            root.users().addRole("r");
+            assertThatThrownBy(() -> root.users().addRole("r")).hasMessageContaining("exists");
+            root.users().grant("r", new Permission(Range.prefix("a"), Permission.Type.READ));
+            root.users().changePassword("root", "secret2");
+            for (String user : List.of("root", "a\"\n" + "b".repeat(5000))) {
+                try (Client client = member.client().user(user, "secret3").build()) {
+                    assertThatThrownBy(() -> client.get("k"))
+                            .hasMessageContaining("authentication failed");
+                }
+            }
+        }
+        start().close();
+
+        assertThat(lines(SELF + "added user \"root\"" + WHEN)).hasSize(1);
+        assertThat(lines(SELF + "added role \"r\"" + WHEN + ", requested by user \"root\""))
+                .hasSize(1);
+        assertThat(folder.resolve("log"))
+                .content()
+                .contains(
+                        "granted permission READ on [\"a\", \"b\") to role \"r\"",
+                        "changed the password of user \"root\"",
+                        "authentication failed for user \"root\" from 127.0.0.1: wrong password",
+                        "user \"a\\\"\\n" + "b".repeat(253) + "\"... from 127.0.0.1: no such user")
+                .doesNotContain(
+                        "secret", "$2a$", "JDJhJ"); // The last is the start of a hash in base64.
+    }
+
+    @Test
+    void refusedHandshakesAreLoggedOnBothPorts(@TempDir Path data) throws Exception {
+        TestCertificates certificates = new TestCertificates(folder).member("db").client("alice");
+        int peerPort = FreePorts.free();
+        try (TestMember member =
+                TestMember.start(data, certificates.secureSingleMemberFlags(peerPort))) {
+            int clientPort = member.address().getPort();
+            assertThatThrownBy(() -> PeerPortTest.getVersion(certificates, "alice", peerPort))
+                    .isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> PeerPortTest.getVersion(certificates, "db", clientPort))
+                    .isInstanceOf(IOException.class);
+            for (int i = 0; i < 100; i++) {
+                PeerPortTest.exchange(
+                        i % 2 == 0 ? peerPort : clientPort,
+                        "GET / HTTP/1.1\r\nAuthorization: secret\r\n\r\n");
+            }
+        }
+
+        assertThat(lines("rejected a peer connection from /127.0.0.1:.*alice.*")).isNotEmpty();
+        assertThat(lines("rejected a client connection from /127.0.0.1:.*db.*")).isNotEmpty();
+        assertThat(lines("rejected a .*: it does not use TLS")).hasSizeBetween(2, 50);
+        assertThat(folder.resolve("log")).content().doesNotContain("secret", "736563726574");
     }
 
     private TestMember start() throws StartupException, IOException {

@@ -66,6 +66,7 @@ import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
 import io.jangada.server.monitor.StoreMetrics;
+import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -184,7 +185,9 @@ public final class MemberServer implements AutoCloseable {
         MemoryAccount memory = MemoryAccount.of(MemoryBudget.current());
         MemberAttributes attributes = new MemberAttributes(data.bootstrap().names());
         DurableDatabase database = store.database();
-        GrpcTransport transport = PeerTransports.create(config, data);
+        PeerEndpoints peerEndpoints =
+                new PeerEndpoints(data.storage().identity().clusterId(), memory);
+        GrpcTransport transport = PeerTransports.create(config, data, peerEndpoints);
         transport.markAddedAt(data.addedAtIndex());
         io.jangada.node.Config nodeConfig = nodeConfig(config, data.bootstrap(), attributes);
         WatchDispatcher watchDispatcher =
@@ -240,6 +243,7 @@ public final class MemberServer implements AutoCloseable {
         events.readTermFrom(() -> node.status().currentTerm());
         MemberView memberView =
                 new MemberView(node::members, attributes, data.bootstrap().addresses());
+        peerEndpoints.readMembersFrom(memberView);
         BiPredicate<ServerId, Long> connected = PeerTransports.connectedSince(transport);
         long clusterId = data.storage().identity().clusterId();
         Replica replica =

@@ -8,6 +8,7 @@ import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.peer.NettyPeerSockets;
+import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.transport.Address;
 import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.GrpcTransport;
@@ -25,7 +26,8 @@ import java.util.function.BiPredicate;
 final class PeerTransports {
     private PeerTransports() {}
 
-    static GrpcTransport create(ServerConfig config, DataDirectory data) throws StartupException {
+    static GrpcTransport create(ServerConfig config, DataDirectory data, PeerEndpoints endpoints)
+            throws StartupException {
         ServerTlsConfigurer.ignoreServerNames();
         List<Address> listen = new ArrayList<>();
         for (MemberUrl url : config.listenPeerUrls()) {
@@ -48,7 +50,7 @@ final class PeerTransports {
                                         FileDescriptorBudget.peerConnectionsMax())),
                         data.peers(),
                         data.bootGuard(),
-                        NettyPeerSockets::new);
+                        () -> new NettyPeerSockets(endpoints));
         FormerMemberLookup.serve(transport, config.cluster().token());
         return transport;
     }

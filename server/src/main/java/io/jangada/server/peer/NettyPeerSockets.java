@@ -27,6 +27,8 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -52,6 +54,15 @@ import javax.net.ssl.SSLException;
 public final class NettyPeerSockets implements PeerSockets {
     private static final boolean EPOLL = Epoll.isAvailable();
 
+    /**
+     * Peers offer only HTTP/2. A tool such as curl offers both, and wants {@link PeerEndpoints}.
+     */
+    private static final ApplicationProtocolConfig SERVER_PROTOCOLS =
+            protocols(ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2);
+
+    private static final ApplicationProtocolConfig CLIENT_PROTOCOLS =
+            protocols(ApplicationProtocolNames.HTTP_2);
+
     static {
         // gRPC would otherwise create a second buffer pool, of another kind than Netty's default.
         System.getProperties().putIfAbsent("io.grpc.netty.useCustomAllocator", "false");
@@ -62,6 +73,17 @@ public final class NettyPeerSockets implements PeerSockets {
                     EVENT_LOOP_COUNT,
                     new DefaultThreadFactory(THREAD_NAME, true),
                     EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+
+    private final @Nullable PeerEndpoints endpoints;
+
+    /** Creates sockets for a server that only calls its peers, as it does before it has joined. */
+    public NettyPeerSockets() {
+        this.endpoints = null;
+    }
+
+    public NettyPeerSockets(PeerEndpoints endpoints) {
+        this.endpoints = endpoints;
+    }
 
     @Override
     public ScheduledExecutorService nextEventLoop() {
@@ -96,13 +118,16 @@ public final class NettyPeerSockets implements PeerSockets {
             ClientAuth clientAuth = tls.mutual() ? ClientAuth.REQUIRE : ClientAuth.NONE;
             builder.sslContext(
                     sslContext(
-                            SslContextBuilder.forServer(tls.serves()).clientAuth(clientAuth), tls));
+                            SslContextBuilder.forServer(tls.serves()).clientAuth(clientAuth),
+                            tls,
+                            SERVER_PROTOCOLS));
         }
         PeerConnectionLimiter limiter =
                 new PeerConnectionLimiter(settings.limits().connectionsMax());
         return builder.bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
-                .channelFactory(() -> newServerChannel(unbound.next(), limiter))
+                .channelFactory(
+                        () -> newServerChannel(unbound.next(), limiter, first.tls() && tls != null))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .flowControlWindow(WINDOW_BYTES);
     }
@@ -115,7 +140,8 @@ public final class NettyPeerSockets implements PeerSockets {
         return EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
     }
 
-    private static ServerChannel newServerChannel(Address address, PeerConnectionLimiter limiter) {
+    private ServerChannel newServerChannel(
+            Address address, PeerConnectionLimiter limiter, boolean tls) {
         ServerChannel listener;
         if (address.socketPath() == null) {
             listener = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
@@ -126,6 +152,9 @@ public final class NettyPeerSockets implements PeerSockets {
                             : new NioServerDomainSocketChannel();
         }
         var _ = listener.pipeline().addLast(limiter);
+        if (endpoints != null) {
+            listener.pipeline().addLast(PeerProtocolDetector.newInstaller(endpoints, tls));
+        }
         return listener;
     }
 
@@ -141,7 +170,10 @@ public final class NettyPeerSockets implements PeerSockets {
             builder.usePlaintext();
         } else {
             builder.sslContext(
-                    sslContext(SslContextBuilder.forClient().keyManager(tls.asks()), tls));
+                    sslContext(
+                            SslContextBuilder.forClient().keyManager(tls.asks()),
+                            tls,
+                            CLIENT_PROTOCOLS));
         }
         return builder.eventLoopGroup((EventLoop) loop)
                 .withOption(
@@ -170,9 +202,19 @@ public final class NettyPeerSockets implements PeerSockets {
                 .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null);
     }
 
-    private static SslContext sslContext(SslContextBuilder builder, PeerTls tls) {
+    private static ApplicationProtocolConfig protocols(String... names) {
+        return new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                names);
+    }
+
+    private static SslContext sslContext(
+            SslContextBuilder builder, PeerTls tls, ApplicationProtocolConfig alpn) {
         try {
             return GrpcSslContexts.configure(builder, SslProvider.JDK)
+                    .applicationProtocolConfig(alpn)
                     .trustManager(tls.trust())
                     .protocols(tls.protocols())
                     .ciphers(tls.suites().isEmpty() ? null : tls.suites())

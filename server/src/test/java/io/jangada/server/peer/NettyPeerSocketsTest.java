@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
 import io.jangada.raft.ServerId;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
@@ -16,6 +19,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +32,8 @@ import java.util.concurrent.ScheduledExecutorService;
 final class NettyPeerSocketsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final PeerSockets sockets = new NettyPeerSockets();
+    private final MemoryAccount memory = new MemoryAccount(16 << 20, "", System::nanoTime);
+    private final PeerSockets sockets = new NettyPeerSockets(new PeerEndpoints(1, memory));
 
     @AfterEach
     void shutDown() {
@@ -74,11 +80,51 @@ final class NettyPeerSocketsTest {
         }
     }
 
-    /** A server that accepts a connection sends its HTTP/2 settings at once. */
+    @Test
+    void chargesHttpRequestsToTheAccount() throws Exception {
+        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        TransportSettings settings =
+                new TransportSettings(
+                        new ServerId(1),
+                        List.of(any),
+                        new TreeMap<>(),
+                        1,
+                        1,
+                        "a=1",
+                        TransportLimits.DEFAULT);
+        Server server = sockets.newServerBuilder(settings).build().start();
+        try {
+            try (Reservation all = memory.newClient().newReservation(MemoryKind.CONNECTIONS)) {
+                all.forceResize(memory.totalBytes());
+                assertThat(getVersion(server)).startsWith("HTTP/1.1 503 ");
+            }
+            assertThat(getVersion(server)).startsWith("HTTP/1.1 200 ");
+        } finally {
+            server.shutdownNow().awaitTermination();
+        }
+        shutDown();
+        assertThat(memory.usedBytes(MemoryKind.CONNECTIONS)).isZero();
+    }
+
+    private static String getVersion(Server server) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream()
+                    .write("GET /version HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** A server that accepts a connection responds to the HTTP/2 preface with its settings. */
     private static boolean isServed(Server server, Set<Socket> open) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort());
         open.add(socket);
         socket.setSoTimeout((int) TIMEOUT.toMillis());
-        return socket.getInputStream().read() >= 0;
+        try {
+            socket.getOutputStream().write("PRI ".getBytes(StandardCharsets.UTF_8));
+            return socket.getInputStream().read() >= 0;
+        } catch (SocketException reset) {
+            return false;
+        }
     }
 }
