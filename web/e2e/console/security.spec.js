@@ -23,6 +23,26 @@ async function expectCrossSiteWriteRefused(otherSite, member) {
   expect(await send({ mode: 'no-cors' })).toBe('refused');
 }
 
+test('with --status-requires-login, only a user sees the cluster', async ({ page }) => {
+  const cluster = new Cluster();
+  try {
+    const [member] = await cluster.start(['solo'], ['--status-requires-login']);
+    await member.call('auth/user/add', { name: 'alice', password: 'wonder' });
+    await member.enableAuth();
+
+    await open(page, member);
+    await expect(page.getByText('This console needs a user')).toBeVisible();
+    await signIn(page, 'alice', 'wonder');
+    await expect(page.getByText('View of')).toBeVisible();
+
+    await member.call('auth/user/delete', { name: 'alice' });
+    await expect(page.getByRole('alert')).toContainText('Your login has expired');
+    await expect(page.getByText('solo')).toHaveCount(0);
+  } finally {
+    await cluster.stop();
+  }
+});
+
 test.describe('with passwords', () => {
   test.describe.configure({ mode: 'serial' });
   let cluster;

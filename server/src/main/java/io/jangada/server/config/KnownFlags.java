@@ -379,6 +379,13 @@ public final class KnownFlags {
                                     "10",
                                     "Cost factor for hashing passwords with bcrypt, from 4 to 31."),
                             new Flag(
+                                    "status-requires-login",
+                                    SWITCH,
+                                    "false",
+                                    "Once authentication is enabled, require a login for the"
+                                        + " status, the member list, the alarms and the console."
+                                        + " etcd 3.6 always does."),
+                            new Flag(
                                     "user-requests-per-second",
                                     "COUNT",
                                     "0",

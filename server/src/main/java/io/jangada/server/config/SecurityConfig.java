@@ -34,9 +34,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param commonNameIsUser whether the common name of a client's certificate is its user name
  * @param secure whether {@code --secure} is set. Until authentication is enabled, only a client
  *     with a certificate for root is then served
+ * @param statusRequiresLogin whether only users get the status, the member list and the alarms
  */
 public record SecurityConfig(
-        @Nullable Tls clients, @Nullable PeerTls peers, boolean commonNameIsUser, boolean secure) {
+        @Nullable Tls clients,
+        @Nullable PeerTls peers,
+        boolean commonNameIsUser,
+        boolean secure,
+        boolean statusRequiresLogin) {
     private static final System.Logger LOG = System.getLogger(SecurityConfig.class.getName());
 
     private static final int DAYS_PER_YEAR = 365;
@@ -116,7 +121,8 @@ public record SecurityConfig(
                 clients,
                 peers == null ? null : sources.peerTls(peers),
                 commonNameIsUser || secure,
-                secure);
+                secure,
+                flags.isEnabled("status-requires-login"));
     }
 
     private static void checkSecure(Flags flags, Urls urls) throws StartupException {

@@ -35,6 +35,7 @@ import io.jangada.server.etcd.rpc.RequireLeaderGate;
 import io.jangada.server.etcd.rpc.RootGate;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
+import io.jangada.server.etcd.rpc.StatusLoginGate;
 import io.jangada.server.etcd.rpc.StreamBackpressure;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.session.SessionService;
@@ -61,6 +62,7 @@ public final class Services {
      * @param bcryptCost the cost factor for hashing passwords
      * @param certificates whether the common name of a client's certificate is its user name
      * @param strict whether only root may make calls until authentication is enabled
+     * @param statusRequiresLogin whether only users get the status, the member list and the alarms
      * @param rate the rate limit per user on this member
      */
     public record AuthSettings(
@@ -69,6 +71,7 @@ public final class Services {
             int bcryptCost,
             boolean certificates,
             boolean strict,
+            boolean statusRequiresLogin,
             UserRateLimiter.Rate rate) {}
 
     private final List<ServerServiceDefinition> definitions;
@@ -165,11 +168,14 @@ public final class Services {
         return List.of(
                 new StreamBackpressure(),
                 new RootGate(users.auth(), users.strict(), replica::hasCaughtUp),
+                new StatusLoginGate(
+                        users.auth(), users.statusRequiresLogin(), replica::hasCaughtUp),
                 new UserRateLimiter(users.auth(), users.rate(), System::nanoTime),
                 new AuthenticationInterceptor(
                         users.auth(),
                         users.tokens(),
                         users.certificates(),
+                        users.statusRequiresLogin(),
                         replica::read,
                         replica::isDiskFull),
                 new AdminBarrier(replica),

@@ -351,6 +351,7 @@ public final class MemberServer implements AutoCloseable {
                 config.bcryptCost(),
                 config.security().commonNameIsUser(),
                 config.security().secure(),
+                config.security().statusRequiresLogin(),
                 config.userRate());
     }
 

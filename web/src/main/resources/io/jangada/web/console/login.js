@@ -47,7 +47,7 @@ export function loginView() {
     <h1>Sign in</h1>
     ${connection.loginExpired
       ? html`<p class="notice warning" role="alert">Your login has expired. Sign in again to continue.</p>`
-      : html`<p class="muted">Keys, leases and actions need a user of this cluster.</p>`}
+      : html`<p class="muted">${connection.state ? 'Keys, leases and actions need' : 'This console needs'} a user of this cluster.</p>`}
     <label class="field">User <input name="user" autocomplete="username" autocapitalize="none" required></label>
     <label class="field">Password <input name="password" type="password" autocomplete="current-password" required></label>
     ${errorNotice('Cannot sign in', error)}

@@ -1,6 +1,6 @@
 // The frame of the page: the header, the connection's state and the current view.
 import { html, nothing, render } from '../shared/html.js';
-import { Code, ConnectionError, hasCode } from './api/client.js';
+import { Code, ConnectionError, hasCode, needsLogin } from './api/client.js';
 import { memberName, selfOf } from './cluster/health.js';
 import { clusterView } from './cluster/view.js';
 import { suspendChanges } from './keys/changes.js';
@@ -76,7 +76,7 @@ function drawPage() {
       ${state ? html`<div class="toolbar session">${source(state)} ${userMenu(state)}</div>` : nothing}
     </header>
     <main class="stack">
-      ${connectionNotice()}
+      ${needsLogin(connection.error) ? loginView() : connectionNotice()}
       ${state && view ? view.draw(state, route.parameters) : connection.error ? nothing : placeholder('Connecting…')}
       ${toast()}
     </main>`, document.body);

@@ -1,5 +1,5 @@
 // Polls the member's view of the cluster while the tab is visible.
-import { call } from './api/client.js';
+import { call, needsLogin } from './api/client.js';
 import { readToken, storeToken } from './api/token.js';
 import { addSample } from './cluster/samples.js';
 import { redraw } from './ui/redraw.js';
@@ -30,6 +30,10 @@ export async function pollNow() {
   timer = setTimeout(pollNow, INTERVAL_MILLIS);
   connection.error = result.status === 'rejected' ? result.reason : undefined;
   if (result.status === 'fulfilled') accept(result.value);
+  if (needsLogin(connection.error)) {
+    connection.state = undefined;
+    expireLogin();
+  }
   redraw();
 }
 
@@ -41,8 +45,11 @@ function accept(state) {
   addSample(state);
   // A member that is still replaying its log may yet learn the token.
   const caughtUp = state.members.some((member) => member.id === state.self && member.report?.caughtUp);
-  if (state.access.expired && caughtUp && readToken()) {
-    storeToken(null);
-    connection.loginExpired = true;
-  }
+  if (state.access.expired && caughtUp) expireLogin();
+}
+
+function expireLogin() {
+  if (!readToken()) return;
+  storeToken(null);
+  connection.loginExpired = true;
 }

@@ -55,6 +55,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     private final AuthTokens tokens;
 
     private final boolean certificateAuth;
+    private final boolean statusRequiresLogin;
     private final Consumer<Consumer<ReadOutcome>> linearizableRead;
     private final BooleanSupplier diskFull;
 
@@ -66,6 +67,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
 
     /**
      * @param certificateAuth whether the common name of a client's certificate is its user name
+     * @param statusRequiresLogin whether only users get the status, the member list and the alarms
      * @param linearizableRead performs a linearizable read and passes the outcome to its argument,
      *     on any thread
      */
@@ -73,11 +75,13 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             Supplier<AuthStore> auth,
             AuthTokens tokens,
             boolean certificateAuth,
+            boolean statusRequiresLogin,
             Consumer<Consumer<ReadOutcome>> linearizableRead,
             BooleanSupplier diskFull) {
         this.auth = auth;
         this.tokens = tokens;
         this.certificateAuth = certificateAuth;
+        this.statusRequiresLogin = statusRequiresLogin;
         this.linearizableRead = linearizableRead;
         this.diskFull = diskFull;
     }
@@ -138,9 +142,9 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     }
 
     /**
-     * A local token is good for a backup, a hash and the status. Other calls need a new login,
-     * unless a full disk rules out a better token. They then wait for a linearizable read, which
-     * shows whether the password is current.
+     * A local token is good for a backup, a hash, the status and the member list. Other calls need
+     * a new login, unless a full disk rules out a better token. They then wait for a linearizable
+     * read, which shows whether the password is current.
      */
     private <Q, A> ServerCall.Listener<Q> startWithLocalToken(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next, String token) {
@@ -150,11 +154,11 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         boolean issuedHere = source.caller() != null;
         if (issuedHere
                 && (LocalFallback.isBackupOrHash(method.getFullMethodName())
-                        || ignoresToken(call))) {
+                        || isOpenByDefault(method))) {
             context.callerSource = source;
             return next.startCall(call, metadata);
         }
-        if (issuedHere && diskFull.getAsBoolean() && !isServedWithoutCaller(method)) {
+        if (issuedHere && diskFull.getAsBoolean()) {
             context.callerSource = source;
             return startOnceConfirmed(call, metadata, next, source);
         }
@@ -183,7 +187,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     }
 
     /** A watch stream opens with any token too, but its create requests need a caller. */
-    private static boolean isServedWithoutCaller(MethodDescriptor<?, ?> method) {
+    private static boolean isOpenByDefault(MethodDescriptor<?, ?> method) {
         return OPEN_METHODS.contains(method.getFullMethodName())
                 && method.getType().clientSendsOneMessage();
     }
@@ -215,15 +219,18 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     }
 
     /** Status and health must not wait for a login that this member has not applied. */
-    private static boolean ignoresToken(ServerCall<?, ?> call) {
-        return ReadinessGate.isAlwaysServed(call)
-                && OPEN_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
+    private boolean ignoresToken(ServerCall<?, ?> call) {
+        return ReadinessGate.isAlwaysServed(call) && isOpen(call);
+    }
+
+    private boolean isOpen(ServerCall<?, ?> call) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        return OPEN_METHODS.contains(method)
+                && !(statusRequiresLogin && StatusLoginGate.METHODS.contains(method));
     }
 
     private boolean isTokenRejected(ServerCall<?, ?> call, String token) {
-        return auth.get().isEnabled()
-                && tokens.caller(token) == null
-                && !OPEN_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
+        return auth.get().isEnabled() && tokens.caller(token) == null && !isOpen(call);
     }
 
     /**

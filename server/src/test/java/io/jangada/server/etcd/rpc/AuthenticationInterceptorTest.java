@@ -36,7 +36,7 @@ final class AuthenticationInterceptorTest {
     private boolean diskFull;
     private final AuthenticationInterceptor authentication =
             new AuthenticationInterceptor(
-                    () -> auth, tokens, false, pendingReads::add, () -> diskFull);
+                    () -> auth, tokens, false, false, pendingReads::add, () -> diskFull);
     private final FakeServerCall call = new FakeServerCall();
     private ReadOutcome read = new ReadOutcome.Ready(7);
 

@@ -34,6 +34,14 @@ export function hasCode(error, code) {
 }
 
 /**
+ * Whether the member rejected a call for lack of a valid token. Only the text tells these errors from others.
+ * @param {unknown} error
+ */
+export function needsLogin(error) {
+  return error instanceof ApiError && ['user name is empty', 'invalid auth token', 'revision of auth store is old'].includes(error.message);
+}
+
+/**
  * Makes a call that has one response.
  * @param {string} path below /console/api/
  * @param {object} request
