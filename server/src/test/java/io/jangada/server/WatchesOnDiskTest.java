@@ -47,7 +47,10 @@ import io.jangada.kv.Value;
 import io.jangada.node.Outcome;
 import io.jangada.server.etcd.lease.LeaseLimit;
 import io.jangada.server.memory.HeapPool;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -259,11 +262,15 @@ final class WatchesOnDiskTest {
         }
     }
 
-    /** The stalled client holds all the memory for transfers, and does not even read its socket. */
+    /**
+     * The stalled client holds the last memory for responses, and does not even read its socket.
+     */
     @Test
     void stalledJsonClientMakesRoomForAnother() throws Exception {
         fill(2 * KEYS, VALUE.repeat(2), 0);
-        try (Socket stalled = new Socket()) {
+        MemoryAccount memory = OpenCallsTest.accountOf(member);
+        try (Socket stalled = new Socket();
+                Reservation rest = memory.newClient().newReservation(MemoryKind.RESPONSES)) {
             stalled.setReceiveBufferSize(4096);
             stalled.connect(member.address());
             stalled.getOutputStream()
@@ -277,10 +284,14 @@ final class WatchesOnDiskTest {
                                     stalled.getInputStream(), StandardCharsets.UTF_8));
             while (!in.readLine().contains("created")) {}
             apply(DeleteRange.of(Span.prefix(Key.of("k/"))));
-            MetricsScrape.await(member, "jangada_watch_memory_bytes", bytes -> bytes > 1 << 20);
+            OpenCallsTest.await(
+                    "the events are being sent",
+                    () -> memory.usedBytes(MemoryKind.RESPONSES) > 256 << 10);
+            rest.forceResize(memory.freeBytes(MemoryKind.RESPONSES));
 
             var late = watch(prefix("k").setStartRevision(member.replica().store().revision()));
             assertThat(next(late).getEventsCount()).isEqualTo(2 * KEYS);
+            rest.clear();
             channel.shutdownNow();
             MetricsScrape.await(member, "jangada_watch_memory_bytes", 0);
         }

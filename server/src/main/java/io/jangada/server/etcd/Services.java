@@ -118,7 +118,6 @@ public final class Services {
         Guard guard = new Guard(users.auth());
         RequestExecutor calls = new RequestExecutor(replica, limits, guard, memory);
         LeaseLimit.track(calls.heapPool(), replica::store);
-        watching.memory().drawOn(calls.heapPool());
         LockClaims claims = new LockClaims(replica);
         ClusterService cluster = new ClusterService(calls, reconfiguring);
         List<BindableService> built =

@@ -7,7 +7,7 @@ import io.jangada.server.memory.CallMemory;
  * that stalls loses its call. Owned by the connection's event loop.
  */
 public final class Transfer {
-    /** How long a request may move nothing. */
+    /** How long a request, or a watch that pins history, may move nothing. */
     public static final int IDLE_SECONDS_MAX = 30;
 
     /** How long it may take for one step while other calls lack the memory that it holds. */
@@ -79,7 +79,7 @@ public final class Transfer {
         idleSeconds++;
         stepSeconds++;
         boolean stalled =
-                idleSeconds > idleSecondsMax
+                idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax)
                         || (stepSeconds > STEP_SECONDS_MAX && memory.isContended());
         if (running && stalled) {
             complete();

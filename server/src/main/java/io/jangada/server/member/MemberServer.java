@@ -191,7 +191,7 @@ public final class MemberServer implements AutoCloseable {
         transport.markAddedAt(data.addedAtIndex());
         io.jangada.node.Config nodeConfig = nodeConfig(config, data.bootstrap(), attributes);
         WatchDispatcher watchDispatcher =
-                new WatchDispatcher(database::store, () -> database.auth().revision());
+                new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
         AuthTokens tokens =
                 new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         ServerCounters counters = new ServerCounters();

@@ -31,6 +31,16 @@ public final class CallMemory {
         void onWaitEnded(boolean granted);
     }
 
+    /** What a call holds together with other calls. It counts for the call's stall rule. */
+    public interface SharedHoldings {
+        long bytes();
+
+        boolean isContended();
+
+        /** Returns whether the call keeps the store from discarding compacted history. */
+        boolean pinsHistory();
+    }
+
     private final ClientMemory client;
     private final ScheduledExecutorService eventLoop;
     private final BooleanSupplier vital;
@@ -47,7 +57,9 @@ public final class CallMemory {
     // Owned by the event loop.
     private @Nullable Reservation call;
     private long streamBytes;
+    private @Nullable SharedHoldings shared;
     private @Nullable Reservation backlog;
+    private @Nullable Reservation vitalBacklog;
     private @Nullable Reservation upload;
     private @Nullable Reservation request;
     private @Nullable Reservation unsent;
@@ -129,7 +141,11 @@ public final class CallMemory {
             backlog = newReservation(MemoryKind.BACKLOG);
         }
         boolean inStream = streamBytes > 0 && call != null && call.tryResize(streamBytes + needed);
-        return backlog.tryResize(inStream ? 0 : needed);
+        boolean reserved = backlog.tryResize(inStream ? 0 : needed);
+        if (!reserved && vitalBacklog == null && vital.getAsBoolean()) {
+            vitalBacklog = newReservation(MemoryKind.RESERVE);
+        }
+        return vitalBacklog == null ? reserved : vitalBacklog.tryResize(reserved ? 0 : needed);
     }
 
     /**
@@ -272,14 +288,36 @@ public final class CallMemory {
         }
     }
 
+    /** The methods that ask {@code holdings} then belong to the event loop. */
+    public void setSharedHoldings(SharedHoldings holdings) {
+        shared = holdings;
+    }
+
+    /** See {@link SharedHoldings#pinsHistory}. */
+    public boolean pinsHistory() {
+        return shared != null && shared.pinsHistory();
+    }
+
+    /**
+     * Keeps the call itself charged beyond its end, for work that cannot be cancelled and refers to
+     * it. Call it on the event loop, and close the result when that work is done.
+     */
+    public synchronized Reservation detachCall() {
+        return call != null && reservations.remove(call)
+                ? call
+                : client.newReservation(MemoryKind.CALLS);
+    }
+
     /** Returns what the call holds, of all kinds. */
     public synchronized long bytes() {
-        return reservations.stream().mapToLong(Reservation::bytes).sum();
+        return reservations.stream().mapToLong(Reservation::bytes).sum()
+                + (shared == null ? 0 : shared.bytes());
     }
 
     /** Returns whether other calls lack memory that this one holds. */
     public synchronized boolean isContended() {
-        return reservations.stream().anyMatch(Reservation::isContended);
+        return reservations.stream().anyMatch(Reservation::isContended)
+                || (shared != null && shared.isContended());
     }
 
     /** Releases everything. Only the call's transport may do so. */

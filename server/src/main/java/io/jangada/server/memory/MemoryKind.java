@@ -32,11 +32,11 @@ public enum MemoryKind {
     /** Parsed requests, with the copies that executing them makes. */
     REQUESTS(8, 48, Mode.WAITING),
 
-    /** Responses that their clients have not read. */
-    RESPONSES(12, 72, Mode.WAITING),
-
     /** Watch events that their clients have not read. */
-    EVENTS(4, 48, Mode.WAITING);
+    EVENTS(4, 48, Mode.WAITING),
+
+    /** Responses that their clients have not read. */
+    RESPONSES(12, 72, Mode.WAITING);
 
     /** Shares are counted in this many parts of the account. */
     static final int PARTS = 128;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.server.TestHttpServer;
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
@@ -132,6 +133,20 @@ final class StalledResponseTest {
         readFor(100, 80_000);
         assertThat(written.isSuccess()).isTrue();
         assertThat(exchanges.getFirst().hasEnded()).as("an idle stream is not stalled").isFalse();
+    }
+
+    @Test
+    void streamThatPinsHistoryMayNotPause() {
+        record Pin(long bytes, boolean isContended, boolean pinsHistory)
+                implements CallMemory.SharedHoldings {}
+        HttpExchange exchange = request(PREFACE + GET_ON_STREAM_1);
+        exchange.allowPauses();
+        exchange.memory().setSharedHoldings(new Pin(0, false, true));
+        Future<?> written = respond(exchange);
+        readFor(Transfer.IDLE_SECONDS_MAX, LENGTH);
+        assertThat(written.isDone()).isFalse();
+        readFor(3, LENGTH);
+        assertThat(received).endsWith(RESET_WITH_INTERNAL_ERROR);
     }
 
     @Test

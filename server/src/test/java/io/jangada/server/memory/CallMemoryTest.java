@@ -54,6 +54,27 @@ final class CallMemoryTest {
     }
 
     @Test
+    void backlogOfAVitalCallUsesTheReserve() {
+        fill(MemoryKind.BACKLOG);
+        CallMemory renewals = newCall(true);
+        assertThat(renewals.tryReserveBacklog(60_000)).isTrue();
+        assertThat(account.usedBytes(MemoryKind.RESERVE)).isEqualTo(60_000);
+        assertThat(renewals.tryReserveBacklog(0)).isTrue();
+        assertThat(account.usedBytes(MemoryKind.RESERVE)).isZero();
+    }
+
+    @Test
+    void detachedCallStaysChargedAfterItsEnd() {
+        CallMemory call = newCall(false);
+        assertThat(call.tryAdmit()).isTrue();
+        try (Reservation _ = call.detachCall()) {
+            call.close();
+            assertThat(account.usedBytes(MemoryKind.CALLS)).isEqualTo(CallMemory.CALL_BYTES);
+        }
+        assertThat(account.usedBytes(MemoryKind.CALLS)).isZero();
+    }
+
+    @Test
     void waitEndsBeforeTheDeadlineAndOnlyIfThereIsOne() {
         fill(MemoryKind.UPLOADS);
         List<Boolean> outcomes = new ArrayList<>();

@@ -4,21 +4,25 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.server.memory.HeapCost;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A watch response without its watch ID, encoded once and shared by all watchers that receive it.
- * Its memory is counted once, however many queues hold it. Thread-safe.
+ * Its content is immutable.
  */
 final class EncodedWatchResponse {
-    /** This object, its byte strings and their arrays. */
-    private static final int OVERHEAD_BYTES = 128;
+    /** This object, its byte strings, their arrays and its charge. */
+    private static final int OVERHEAD_BYTES = 192;
 
     private final ByteString header;
     private final ByteString body;
     private final int events;
-    private final AtomicInteger holders = new AtomicInteger();
+
+    // Owned by the watch thread.
+    boolean offered;
+    @Nullable SharedCharge charge;
 
     /**
      * @param header the encoded field that precedes the watch ID
@@ -60,19 +64,8 @@ final class EncodedWatchResponse {
         return header.size() + body.size();
     }
 
-    /** Whether a queue holds this response, so that another one costs no memory. */
-    boolean isHeld() {
-        return holders.get() > 0;
-    }
-
-    /** Notes that one more queue holds this response. Returns the memory that this adds. */
-    long hold() {
-        return holders.getAndIncrement() == 0 ? OVERHEAD_BYTES + (long) bytes() : 0;
-    }
-
-    /** Undoes {@link #hold}. Returns the memory that this frees. */
-    long drop() {
-        return holders.decrementAndGet() == 0 ? OVERHEAD_BYTES + (long) bytes() : 0;
+    long heapBytes() {
+        return OVERHEAD_BYTES + HeapCost.ofArray(bytes());
     }
 
     /** Decodes the response, which has no watch ID. */

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.watch;
 import io.grpc.Status;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -18,12 +19,8 @@ final class LargeResponseTransfer implements AutoCloseable {
     /** What the sender has to do next. */
     sealed interface Step {}
 
-    enum Wait implements Step {
-        /** The transfer calls back when the disk has answered. */
-        FOR_DISK,
-        /** Ask again in a moment. */
-        FOR_MEMORY
-    }
+    /** Ask again when the disk has answered, or memory was granted. */
+    record Wait() implements Step {}
 
     /** Send this message, and ask for the next step when the socket has taken all of it. */
     record Send(StreamedMessage message, int events) implements Step {}
@@ -38,11 +35,10 @@ final class LargeResponseTransfer implements AutoCloseable {
 
     private final LargeWatchResponse response;
     private final CallContext call;
-    private final WatchMemory memory;
+    private final AwaitedReservation cursors;
+    private final AwaitedReservation pieces;
     private final Runnable onMeasured;
 
-    private long cursorBytes;
-    private long messageBytes;
     private boolean measuring;
     private boolean sentLast;
     private LargeWatchResponse.@Nullable Part measured;
@@ -50,22 +46,24 @@ final class LargeResponseTransfer implements AutoCloseable {
     private volatile @Nullable Status failure;
 
     /**
-     * @param onMeasured runs on the event loop after {@link Wait#FOR_DISK}, and after a failure
+     * @param pieces of a later kind than {@code cursors}, which are held while it waits
+     * @param onMeasured runs on the event loop when the disk has answered, and after a failure
      */
     LargeResponseTransfer(
             LargeWatchResponse response,
             CallContext call,
-            WatchMemory memory,
+            AwaitedReservation cursors,
+            AwaitedReservation pieces,
             Runnable onMeasured) {
         this.response = response;
         this.call = call;
-        this.memory = memory;
+        this.cursors = cursors;
+        this.pieces = pieces;
         this.onMeasured = onMeasured;
     }
 
     Step next() {
         releaseMessage();
-        WatchMemoryLimit transfers = memory.transfers();
         Status failed = failure;
         if (failed != null) {
             return new Fail(failed);
@@ -74,18 +72,11 @@ final class LargeResponseTransfer implements AutoCloseable {
         } else if (measured != null) {
             return send(measured);
         }
-        if (cursorBytes == 0) {
-            // Cursors take half of the share at most, so that one message can always follow.
-            if (!transfers.tryReserve(CURSOR_BYTES, transfers.bytesMax() / 2)) {
-                return Wait.FOR_MEMORY;
-            }
-            cursorBytes = CURSOR_BYTES;
-        }
-        if (!measuring) {
+        if (!measuring && cursors.reserveOrWait(CURSOR_BYTES)) {
             measuring = true;
             call.blockingExecutor().execute(this::measure);
         }
-        return Wait.FOR_DISK;
+        return new Wait();
     }
 
     /** Runs on the blocking executor, in steps between which other calls get their turn. */
@@ -121,19 +112,16 @@ final class LargeResponseTransfer implements AutoCloseable {
                             .formatted(response.revision()));
         }
         long bytes = StreamedMessage.workingBytes(part.layout(), call.isJson());
-        if (bytes > memory.transferBytesMax()) {
+        MemoryAccount memory = call.memory().client().account();
+        long bytesMax = memory.totalBytes() / 2;
+        if (bytes > bytesMax) {
             return new Cancel(
                     "etcdserver: sending an event of revision %d takes %d bytes, which exceeds this member's limit of %d; watch without prev_kv, or %s"
-                            .formatted(
-                                    response.revision(),
-                                    bytes,
-                                    memory.transferBytesMax(),
-                                    memory.advice()));
+                            .formatted(response.revision(), bytes, bytesMax, memory.advice()));
         }
-        if (!memory.tryReserveTransfer(bytes)) {
-            return Wait.FOR_MEMORY;
+        if (!pieces.reserveOrWait(bytes)) {
+            return new Wait();
         }
-        messageBytes = bytes;
         measured = null;
         sentLast = part.last();
         // The pin is released as soon as the last event is loaded.
@@ -143,11 +131,10 @@ final class LargeResponseTransfer implements AutoCloseable {
     }
 
     private void releaseMessage() {
-        memory.transfers().release(messageBytes);
-        messageBytes = 0;
         if (message != null) {
             message.close();
             message = null;
+            pieces.clear();
         }
     }
 
@@ -155,7 +142,7 @@ final class LargeResponseTransfer implements AutoCloseable {
     public void close() {
         response.close();
         releaseMessage();
-        memory.transfers().release(cursorBytes);
-        cursorBytes = 0;
+        pieces.clear();
+        cursors.clear();
     }
 }

@@ -3,7 +3,9 @@ package io.jangada.server.etcd.watch;
 import io.jangada.kv.Store;
 import io.jangada.kv.Watches;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -36,8 +39,6 @@ public final class WatchDispatcher implements AutoCloseable {
      */
     private static final int UNWATCHED_BATCHES_MAX = 256;
 
-    private static final long STALL_CHECK_NANOS = 1_000_000_000;
-
     private static final String ABORTED =
             "watch dispatch failed; all watch, lock and election calls were ended, so that their"
                     + " clients retry";
@@ -46,9 +47,8 @@ public final class WatchDispatcher implements AutoCloseable {
 
     private final Supplier<Store> stores;
     private final Watches watches;
-    private final WatchMemory memory;
+    private final MemoryAccount memory;
     private final UnreadableWatches unreadable = new UnreadableWatches();
-    private final long stallCheckNanos;
     private volatile boolean closed;
     private volatile long pinnedRevision;
 
@@ -70,6 +70,7 @@ public final class WatchDispatcher implements AutoCloseable {
 
     private final LongSupplier authRevision;
 
+    private final AtomicLong sendBufferBytes = new AtomicLong();
     private final LongAdder eventsWaiting = new LongAdder();
     private final LongAdder eventsSent = new LongAdder();
 
@@ -109,17 +110,9 @@ public final class WatchDispatcher implements AutoCloseable {
      * @param stores supplies the current store
      * @param authRevision supplies a number that changes whenever any permission does
      */
-    public WatchDispatcher(Supplier<Store> stores, LongSupplier authRevision) {
-        this(stores, authRevision, WatchMemory.of(MemoryBudget.current()), STALL_CHECK_NANOS);
-    }
-
-    WatchDispatcher(
-            Supplier<Store> stores,
-            LongSupplier authRevision,
-            WatchMemory memory,
-            long stallCheckNanos) {
+    public WatchDispatcher(
+            Supplier<Store> stores, LongSupplier authRevision, MemoryAccount memory) {
         this.memory = memory;
-        this.stallCheckNanos = stallCheckNanos;
         this.stores = stores;
         this.watches = new Watches(stores);
         this.pinnedRevision = watches.pinnedRevision();
@@ -229,13 +222,9 @@ public final class WatchDispatcher implements AutoCloseable {
         streamsToFlush.add(stream);
     }
 
-    public WatchMemory memory() {
-        return memory;
-    }
-
-    /** How often a stream whose client is not reading checks whether it has to end. */
-    long stallCheckNanos() {
-        return stallCheckNanos;
+    /** The direct memory of all long gRPC writes that wait for their sockets. */
+    AtomicLong sendBufferBytes() {
+        return sendBufferBytes;
     }
 
     /** Runs {@code action} on the watch thread, after all earlier requests to {@link #watches}. */
@@ -259,8 +248,8 @@ public final class WatchDispatcher implements AutoCloseable {
         calls.remove(call);
     }
 
-    WatchSendQueue newSendQueue() {
-        return new WatchSendQueue(memory.queued(), eventsWaiting);
+    WatchSendQueue newSendQueue(CallContext call) {
+        return new WatchSendQueue(call, eventsWaiting);
     }
 
     void addSentEvents(int events) {
@@ -289,8 +278,9 @@ public final class WatchDispatcher implements AutoCloseable {
                 eventsSent.sum());
         out.gauge(
                 "jangada_watch_memory_bytes",
-                "Memory reserved for watch, lock and election calls and their unsent responses.",
-                memory.reservedBytes());
+                "Memory reserved for watches and other calls that stay open, and for unsent"
+                        + " events.",
+                memory.usedBytes(MemoryKind.STREAMS) + memory.usedBytes(MemoryKind.EVENTS));
     }
 
     /** Ends all calls, so that their clients move to other members. */

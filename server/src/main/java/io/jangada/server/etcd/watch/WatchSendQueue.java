@@ -1,6 +1,11 @@
 package io.jangada.server.etcd.watch;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.memory.CallMemory;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
+import io.jangada.server.memory.RunningCharge;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,18 +19,23 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * The unsent responses of one stream, and whether there is room for more. The watch thread stages
  * responses and hands them over in lists; the event loop owns the queue itself.
+ *
+ * <p>A response that is long or goes to several watchers has a {@link SharedCharge}. The others are
+ * part of the stream's backlog, in which one always fits while the queue is empty.
  */
-final class WatchSendQueue {
+final class WatchSendQueue implements CallMemory.SharedHoldings {
     private static final long BUFFERED_BYTES_MAX = 1 << 20;
 
     /** The most large responses of one stream, each of which holds a pin. */
     private static final int LARGE_RESPONSES_MAX = 16;
 
-    /** The last quarter of the shared memory is for responses and backlogs up to this size. */
-    private static final int SMALL_BYTES = 16 << 10;
+    /** The backlog that the stream has reserved at its start. */
+    private static final int INCLUDED_BYTES = 2 << 10;
+
+    private static final int BACKLOG_STEP_BYTES = 16 << 10;
 
     /** The heap of an {@link Entry} and its slot. */
-    private static final int ENTRY_BYTES = 48;
+    private static final int ENTRY_BYTES = 56;
 
     private static final EncodedWatchResponse NO_CONTENT =
             EncodedWatchResponse.of(WatchResponse.getDefaultInstance());
@@ -35,24 +45,23 @@ final class WatchSendQueue {
      *
      * @param to the watcher whose events it carries, or null for a control response
      * @param large if set, the response is this and not {@code encode}
+     * @param ownBytes what the stream itself is charged for it
      */
     record Entry(
             @Nullable WatchSubscription to,
             long id,
             EncodedWatchResponse encode,
-            @Nullable LargeWatchResponse large)
-            implements WatchResponseBatch.AddressedResponse {
+            @Nullable LargeWatchResponse large,
+            int ownBytes,
+            @Nullable SharedCharge shared)
+            implements WatchResponseBatch.AddressedResponse {}
 
-        static Entry of(WatchResponse control) {
-            return new Entry(null, control.getWatchId(), EncodedWatchResponse.of(control), null);
-        }
+    private final RunningCharge backlog;
 
-        static Entry of(@Nullable WatchSubscription to, long id, LargeWatchResponse large) {
-            return new Entry(to, id, NO_CONTENT, large);
-        }
-    }
+    /** Control responses cannot pause as events do, so they hold nothing that others wait for. */
+    private final RunningCharge controls;
 
-    private final WatchMemoryLimit memory;
+    private final EventTurn turn;
     private final LongAdder pendingEvents;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
@@ -61,16 +70,27 @@ final class WatchSendQueue {
 
     private final AtomicInteger largeResponses = new AtomicInteger();
 
+    /** Whether a queued control response has found no room. Owned by the event loop. */
+    private boolean overdrawn;
+
     // Owned by the watch thread.
     private List<Entry> staged = new ArrayList<>();
     private long stagedBytes;
 
     /**
-     * @param memory shared by all streams
      * @param pendingEvents counts the events in all queues
      */
-    WatchSendQueue(WatchMemoryLimit memory, LongAdder pendingEvents) {
-        this.memory = memory;
+    WatchSendQueue(CallContext call, LongAdder pendingEvents) {
+        CallMemory memory = call.memory();
+        this.backlog =
+                new RunningCharge(
+                        memory.newReservation(MemoryKind.EVENTS),
+                        INCLUDED_BYTES,
+                        BACKLOG_STEP_BYTES);
+        this.controls =
+                new RunningCharge(
+                        memory.newReservation(MemoryKind.STREAMS), CallMemory.INCLUDED_BYTES, 0);
+        this.turn = new EventTurn(call);
         this.pendingEvents = pendingEvents;
     }
 
@@ -80,28 +100,73 @@ final class WatchSendQueue {
     boolean hasRoom() {
         return bufferedBytes.get() + stagedBytes < BUFFERED_BYTES_MAX
                 && largeResponses.get() == 0
-                && memory.isBelow(memory.bytesMax());
+                && !turn.isBlocked();
     }
 
-    /** Whether the shared memory takes a response; it prefers clients that keep up. */
-    boolean hasRoomFor(EncodedWatchResponse response) {
-        boolean cheap = response.bytes() <= SMALL_BYTES || response.isHeld();
-        return (cheap && bufferedBytes.get() + stagedBytes <= SMALL_BYTES)
-                || memory.isBelow(memory.bytesMax() / 4 * 3);
+    /** Stages a response, for which {@link #hasRoom} must hold, unless memory is short. */
+    boolean tryStage(WatchSubscription to, EncodedWatchResponse response) {
+        if (to.needsFragments(response)) {
+            return tryStageFragments(to, response);
+        }
+        long heapBytes = response.heapBytes();
+        boolean small = ENTRY_BYTES + heapBytes <= INCLUDED_BYTES;
+        SharedCharge shared = response.offered || !small ? tryShare(response) : null;
+        response.offered = true;
+        int ownBytes = ENTRY_BYTES + (shared == null ? (int) heapBytes : 0);
+        if ((shared != null || small) && backlog.tryAdd(ownBytes)) {
+            stage(new Entry(to, to.id(), response, null, ownBytes, shared));
+            return true;
+        }
+        if (shared != null) {
+            shared.drop();
+        }
+        turn.block(small ? 0 : heapBytes);
+        return false;
     }
 
-    boolean hasRoomForLarge() {
-        return largeResponses.get() < LARGE_RESPONSES_MAX;
+    private @Nullable SharedCharge tryShare(EncodedWatchResponse response) {
+        if (response.charge != null && response.charge.tryHold()) {
+            turn.giveUp();
+        } else {
+            Reservation reserved = turn.tryReserve(response.heapBytes());
+            response.charge = reserved == null ? null : new SharedCharge(reserved);
+        }
+        return response.charge;
+    }
+
+    /** Fragments are copies for one watcher. The last one carries the charge of all. */
+    private boolean tryStageFragments(WatchSubscription to, EncodedWatchResponse whole) {
+        List<EncodedWatchResponse> fragments = to.fragment(whole);
+        long bytes = fragments.stream().mapToLong(each -> ENTRY_BYTES + each.heapBytes()).sum();
+        Reservation reserved = turn.tryReserve(bytes);
+        if (reserved == null) {
+            turn.block(bytes);
+            return false;
+        }
+        for (EncodedWatchResponse each : fragments.subList(0, fragments.size() - 1)) {
+            stage(new Entry(to, to.id(), each, null, 0, null));
+        }
+        stage(new Entry(to, to.id(), fragments.getLast(), null, 0, new SharedCharge(reserved)));
+        return true;
+    }
+
+    /** Its memory is reserved when it is sent; see {@link LargeResponseTransfer}. */
+    boolean tryStageLarge(WatchSubscription to, LargeWatchResponse response) {
+        if (largeResponses.get() >= LARGE_RESPONSES_MAX) {
+            return false;
+        }
+        largeResponses.incrementAndGet();
+        stage(new Entry(to, to.id(), NO_CONTENT, response, 0, null));
+        return true;
     }
 
     boolean hasStaged() {
         return !staged.isEmpty();
     }
 
-    void stage(Entry entry) {
+    private void stage(Entry entry) {
         staged.add(entry);
         stagedBytes += entry.bytes();
-        hold(entry);
     }
 
     /** Returns the staged responses, each of which the event loop must add or release. */
@@ -112,13 +177,6 @@ final class WatchSendQueue {
         stagedBytes = 0;
         pendingEvents.add(countEvents(taken));
         return taken;
-    }
-
-    private void hold(Entry entry) {
-        memory.reserve(ENTRY_BYTES + entry.encode.hold());
-        if (entry.large != null) {
-            largeResponses.incrementAndGet();
-        }
     }
 
     static int countEvents(List<Entry> responses) {
@@ -136,11 +194,13 @@ final class WatchSendQueue {
         entries.add(entry);
     }
 
-    /** Adds a control response, for which there is always room. */
+    /** Adds a control response, even if there is no room; see {@link #isOverdrawn}. */
     void addControl(WatchResponse response, boolean first) {
-        Entry entry = Entry.of(response);
+        EncodedWatchResponse encoded = EncodedWatchResponse.of(response);
+        int bytes = ENTRY_BYTES + (int) encoded.heapBytes();
+        Entry entry = new Entry(null, response.getWatchId(), encoded, null, bytes, null);
         bufferedBytes.addAndGet(entry.bytes());
-        hold(entry);
+        overdrawn = !controls.forceAdd(bytes);
         if (first) {
             entries.addFirst(entry);
         } else {
@@ -161,13 +221,41 @@ final class WatchSendQueue {
         return entries.size();
     }
 
-    boolean hasLarge() {
+    /** Whether the stream must cause no further control responses for now. */
+    boolean isOverdrawn() {
+        return overdrawn && !entries.isEmpty();
+    }
+
+    @Override
+    public long bytes() {
+        return bufferedBytes.get();
+    }
+
+    @Override
+    public boolean isContended() {
+        return entries.stream()
+                .map(Entry::shared)
+                .distinct()
+                .anyMatch(shared -> shared != null && shared.isContended());
+    }
+
+    @Override
+    public boolean pinsHistory() {
         return largeResponses.get() > 0;
     }
 
-    /** Whether this stream's backlog is small enough to resume its paused watchers. */
-    boolean isDrained() {
-        return bufferedBytes.get() < BUFFERED_BYTES_MAX / 2 && !hasLarge();
+    /**
+     * Returns whether the stream's paused watchers may resume. Only a stream whose client has read
+     * everything waits for memory, so that no stalled one is ahead of it.
+     *
+     * @param ready whether the connection has sent the stream's writes
+     * @param retry runs when such a wait has ended
+     */
+    boolean tryResume(boolean ready, Runnable retry) {
+        if (turn.isBlocked()) {
+            return ready && entries.isEmpty() && turn.tryUnblock(retry);
+        }
+        return bufferedBytes.get() < BUFFERED_BYTES_MAX / 2 && largeResponses.get() == 0;
     }
 
     /** Frees the memory and the pins of responses that were sent or are not wanted. */
@@ -176,19 +264,27 @@ final class WatchSendQueue {
         long freed = 0;
         for (Entry each : responses) {
             bytes += each.bytes();
-            freed += ENTRY_BYTES + each.encode.drop();
+            if (each.to == null) {
+                controls.subtract(each.ownBytes);
+            } else {
+                freed += each.ownBytes;
+            }
+            if (each.shared != null) {
+                each.shared.drop();
+            }
             if (each.large != null) {
                 each.large.close();
                 largeResponses.decrementAndGet();
             }
         }
         bufferedBytes.addAndGet(-bytes);
-        memory.release(freed);
+        backlog.subtract(freed);
         pendingEvents.add(-countEvents(responses));
     }
 
     void clear() {
         release(List.copyOf(entries));
         entries.clear();
+        turn.giveUp();
     }
 }

@@ -7,8 +7,8 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.etcd.watch.LargeResponseTransfer.Wait;
 import io.jangada.server.etcd.watch.WatchSendQueue.Entry;
+import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.streaming.PieceWriter;
 import io.jangada.server.streaming.StreamedMessage;
 
@@ -17,11 +17,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Writes a stream's queued responses as fast as its client reads them, and ends the stream if a
- * stalled client holds a pin or memory that others need. Owned by the call's event loop.
+ * Writes a stream's queued responses as fast as its client reads them. The transport ends the
+ * stream of a client that stalls. Owned by the call's event loop.
  */
 final class WatchSender {
     /** The size of a write. It bounds what the transport holds for a slow reader. */
@@ -33,21 +32,8 @@ final class WatchSender {
     /** JSON is a third longer, and exists as pieces, as one array, and in a direct buffer. */
     private static final int JSON_COPIES = 4;
 
-    private static final long MEMORY_RETRY_MILLIS = 50;
-
-    /** A client is stalled while it has data waiting and has not taken this much more. */
-    private static final int PROGRESS_BYTES = 128 << 10;
-
-    /** For how many checks a stalled client may keep memory that others wait for, and a pin. */
-    static final int CONTENDED_CHECKS_MAX = 5;
-
-    static final int PINNED_CHECKS_MAX = 30;
-
-    /** etcd's clients resume a stream that ends as UNAVAILABLE from their last revision. */
-    static final Status TOO_SLOW =
-            Status.UNAVAILABLE.withDescription(
-                    "etcdserver: too much memory or history is held for watch responses that the"
-                            + " client does not read; watch again");
+    /** Direct memory is scarcer than the heap, so long writes get this fraction of EVENTS. */
+    private static final int SEND_BUFFER_DIVISOR = 8;
 
     /** The stream whose responses are sent. */
     interface Owner {
@@ -62,12 +48,17 @@ final class WatchSender {
     }
 
     private final WatchDispatcher dispatcher;
-    private final WatchMemory memory;
     private final WatchSendQueue queue;
     private final ServerCallStreamObserver<WatchOutput> out;
     private final CallContext call;
     private final boolean json;
     private final Owner owner;
+    private final long sendBufferBytesMax;
+    private final AwaitedReservation cursors;
+    private final AwaitedReservation pieces;
+
+    /** The buffer or the JSON text of the last write. */
+    private final AwaitedReservation lastWrite;
 
     private boolean closed;
 
@@ -85,16 +76,11 @@ final class WatchSender {
     /** The message of that transfer that is being written. */
     private @Nullable StreamedMessage writing;
 
-    /** The send buffer reserved for the last write. */
+    /** What the last write counts in {@link WatchDispatcher#sendBufferBytes}. */
     private long bufferBytes;
 
-    /** The memory reserved for the text of the last write to a JSON client. */
-    private long jsonBytes;
-
-    private boolean retryScheduled;
-    private boolean checkScheduled;
-    private long bytesSinceProgress;
-    private int stalledChecks;
+    /** Whether {@link #lastWrite} is in use, and not waiting or just granted. */
+    private boolean written;
 
     WatchSender(
             WatchDispatcher dispatcher,
@@ -103,12 +89,20 @@ final class WatchSender {
             CallContext call,
             Owner owner) {
         this.dispatcher = dispatcher;
-        this.memory = dispatcher.memory();
         this.queue = queue;
         this.out = out;
         this.call = call;
         this.json = call.isJson();
         this.owner = owner;
+        this.sendBufferBytesMax =
+                call.memory().client().account().bytesMax(MemoryKind.EVENTS) / SEND_BUFFER_DIVISOR;
+        this.cursors = new AwaitedReservation(call, MemoryKind.EVENTS, this::drain);
+        // A stream that holds events may wait only for a later kind.
+        this.pieces = new AwaitedReservation(call, MemoryKind.RESPONSES, this::drain);
+        this.lastWrite =
+                new AwaitedReservation(
+                        call, json ? MemoryKind.RESPONSES : MemoryKind.EVENTS, this::drain);
+        call.memory().setSharedHoldings(queue);
     }
 
     /** Writes as much as the connection takes. */
@@ -120,27 +114,8 @@ final class WatchSender {
             owner.abort(EtcdError.STOPPED.exception().getStatus());
             throw fault;
         }
-        if (closed) {
-            return;
-        }
-        if (out.isReady()) {
-            markProgress();
-        } else if (!checkScheduled && (queue.size() > 0 || jsonBytes > 0)) {
-            scheduleCheck();
-        }
-        owner.onDrained();
-    }
-
-    /** Calls {@link #drain} again soon, because the shared memory had no room. */
-    void retryLater() {
-        if (!retryScheduled && !closed) {
-            retryScheduled = true;
-            Runnable retry =
-                    () -> {
-                        retryScheduled = false;
-                        drain();
-                    };
-            var _ = call.eventLoop().schedule(retry, MEMORY_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        if (!closed) {
+            owner.onDrained();
         }
     }
 
@@ -164,7 +139,7 @@ final class WatchSender {
     }
 
     private boolean sendGrpc(Entry first) {
-        int bytesMax = writeBytesMax();
+        int bytesMax = reserveWrite(queuedBytes());
         if (first.bytes() <= bytesMax) {
             sendBatch(bytesMax);
         } else {
@@ -179,25 +154,38 @@ final class WatchSender {
         return true;
     }
 
-    private int writeBytesMax() {
-        WatchMemoryLimit buffers = memory.sendBuffers();
-        return buffers.isBelow(buffers.bytesMax()) ? BATCH_BYTES : UNCOUNTED_BYTES;
+    private long queuedBytes() {
+        return queue.bytes() + (long) WatchResponseBatch.PREFIX_BYTES * queue.size();
+    }
+
+    /** Returns how much the next gRPC write may take, which is little while memory is short. */
+    private int reserveWrite(long wantedBytes) {
+        int bytes = (int) Math.min(wantedBytes, BATCH_BYTES);
+        if (bytes <= UNCOUNTED_BYTES
+                || dispatcher.sendBufferBytes().get() >= sendBufferBytesMax
+                || !lastWrite.tryReserve(bytes)) {
+            return UNCOUNTED_BYTES;
+        }
+        written = true;
+        bufferBytes = bytes;
+        dispatcher.sendBufferBytes().addAndGet(bytes);
+        return bytes;
     }
 
     /** A JSON response is never sliced, because some clients decode every chunk by itself. */
     private boolean sendJson(Entry first) {
-        boolean small = first.bytes() <= UNCOUNTED_BYTES;
-        int bytes = Math.max(first.bytes(), BATCH_BYTES);
-        if (!(small && queue.size() == 1)
-                && memory.tryReserveTransfer(JSON_COPIES * (long) bytes)) {
-            jsonBytes = JSON_COPIES * (long) bytes;
-            sendBatch(bytes);
-        } else if (small) {
-            sendBatch(UNCOUNTED_BYTES);
-        } else {
-            retryLater();
-            return false;
+        int bytes = UNCOUNTED_BYTES;
+        if (first.bytes() > UNCOUNTED_BYTES) {
+            bytes = first.bytes();
+            if (!lastWrite.reserveOrWait(JSON_COPIES * (long) bytes)) {
+                return false;
+            }
+        } else if (queuedBytes() > UNCOUNTED_BYTES
+                && lastWrite.tryReserve(JSON_COPIES * (long) BATCH_BYTES)) {
+            bytes = BATCH_BYTES;
         }
+        written = true;
+        sendBatch(bytes);
         return true;
     }
 
@@ -211,7 +199,7 @@ final class WatchSender {
                 next.add(queue.remove());
                 bytes += WatchResponseBatch.PREFIX_BYTES + entry.bytes();
             }
-            write(WatchResponseBatch.of(next), bytes);
+            out.onNext(WatchResponseBatch.of(next));
             dispatcher.addSentEvents(WatchSendQueue.countEvents(next));
         } finally {
             queue.release(next);
@@ -226,7 +214,7 @@ final class WatchSender {
 
     /** A slice is a copy, so that the transport does not keep the whole response. */
     private void sendSlice() {
-        int size = Math.min(unsliced.size(), writeBytesMax());
+        int size = Math.min(unsliced.size(), reserveWrite(unsliced.size()));
         byte[] data = unsliced.substring(0, size).toByteArray();
         unsliced = unsliced.substring(size);
         int completed = unsliced.isEmpty() ? slicedMessageBytes : 0;
@@ -235,19 +223,7 @@ final class WatchSender {
             afterSlices = () -> {};
             then.run();
         }
-        write(new WatchOutput.Slice(data, completed > 0 ? 1 : 0, completed), size);
-    }
-
-    private void write(WatchOutput output, long bytes) {
-        if (!json && bytes > UNCOUNTED_BYTES) {
-            memory.sendBuffers().reserve(bytes);
-            bufferBytes += bytes;
-        }
-        bytesSinceProgress += bytes;
-        if (bytesSinceProgress >= PROGRESS_BYTES) {
-            markProgress();
-        }
-        out.onNext(output);
+        out.onNext(new WatchOutput.Slice(data, completed > 0 ? 1 : 0, completed));
     }
 
     private boolean sendLarge(Entry entry, LargeWatchResponse response) {
@@ -257,13 +233,10 @@ final class WatchSender {
             return true;
         }
         if (transfer == null) {
-            transfer = new LargeResponseTransfer(response, call, memory, this::drain);
+            transfer = new LargeResponseTransfer(response, call, cursors, pieces, this::drain);
         }
         switch (transfer.next()) {
-            case Wait wait -> {
-                if (wait == Wait.FOR_MEMORY) {
-                    retryLater();
-                }
+            case LargeResponseTransfer.Wait() -> {
                 return false;
             }
             case LargeResponseTransfer.Send(StreamedMessage message, int events) -> {
@@ -290,7 +263,7 @@ final class WatchSender {
     private void send(StreamedMessage message) {
         writing = message;
         if (json) {
-            write(new WatchOutput.Streamed(message), 0);
+            out.onNext(new WatchOutput.Streamed(message));
             return;
         }
         PieceWriter.Sink sink =
@@ -329,35 +302,6 @@ final class WatchSender {
         }
     }
 
-    private void markProgress() {
-        bytesSinceProgress = 0;
-        stalledChecks = 0;
-    }
-
-    private void scheduleCheck() {
-        checkScheduled = true;
-        long nanos = dispatcher.stallCheckNanos();
-        var _ = call.eventLoop().schedule(this::checkStall, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void checkStall() {
-        checkScheduled = false;
-        if (json && writing != null && writing.stalledNanos() < dispatcher.stallCheckNanos()) {
-            markProgress();
-        }
-        boolean contended =
-                (queue.size() > 0 && memory.queued().isContended())
-                        || ((transfer != null || jsonBytes > 0)
-                                && memory.transfers().isContended());
-        stalledChecks++;
-        if ((contended && stalledChecks > CONTENDED_CHECKS_MAX)
-                || (queue.hasLarge() && stalledChecks > PINNED_CHECKS_MAX)) {
-            owner.abort(TOO_SLOW);
-        } else {
-            drain();
-        }
-    }
-
     /** Drops all unsent responses and releases their pins. */
     void close() {
         closed = true;
@@ -365,14 +309,19 @@ final class WatchSender {
         writing = null;
         closeTransfer();
         queue.clear();
+        if (!written) {
+            lastWrite.clear();
+        }
     }
 
     /** Releases the memory of the last writes, which the transport has sent or dropped. */
     void releaseTransport() {
-        if (jsonBytes + bufferBytes > 0) {
-            memory.transfers().release(jsonBytes);
-            memory.sendBuffers().release(bufferBytes);
-            jsonBytes = 0;
+        if (written) {
+            written = false;
+            lastWrite.clear();
+        }
+        if (bufferBytes > 0) {
+            dispatcher.sendBufferBytes().addAndGet(-bufferBytes);
             bufferBytes = 0;
         }
     }

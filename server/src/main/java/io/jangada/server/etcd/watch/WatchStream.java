@@ -17,9 +17,12 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.RunningCharge;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +59,8 @@ final class WatchStream
     /** The heap of one such ID. */
     private static final int COMPACTED_ID_BYTES = 80;
 
-    /** Control responses may queue up to this number even if the shared memory is used up. */
-    private static final int QUEUED_CONTROL_MAX = 1000;
+    /** Beyond this many waiting progress requests, further ones share their notifications. */
+    private static final int PROGRESS_WAITING_MAX = 1000;
 
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
@@ -69,6 +72,12 @@ final class WatchStream
     private final ScheduledFuture<?> progressTimer;
     private final WatchSendQueue queue;
     private final WatchSender sender;
+
+    /** The watchers, which the watch thread may still hold after the call has ended. */
+    private final RunningCharge watcherMemory;
+
+    /** Whether the next request waits until the responses to earlier ones are sent. */
+    private boolean readingPaused;
 
     /** The user who opened the stream. The stream outlives the user's token. */
     private final String user;
@@ -111,7 +120,9 @@ final class WatchStream
             Guard guard,
             ServerCallStreamObserver<WatchOutput> out,
             CallContext call) {
-        this.queue = dispatcher.newSendQueue();
+        this.queue = dispatcher.newSendQueue(call);
+        this.watcherMemory =
+                new RunningCharge(call.memory().client().newReservation(MemoryKind.STREAMS), 0, 0);
         this.sender = new WatchSender(dispatcher, queue, out, call, this);
         this.executor = executor;
         this.dispatcher = dispatcher;
@@ -135,6 +146,8 @@ final class WatchStream
         this.user = AuthenticationInterceptor.caller(call).name();
         this.checkedAuthRevision = guard.revision();
         dispatcher.register(this);
+        out.disableAutoRequest();
+        out.request(1);
     }
 
     @Override
@@ -173,6 +186,15 @@ final class WatchStream
             case PROGRESS_REQUEST -> sendStreamProgress(1);
             case REQUESTUNION_NOT_SET -> {} // etcd also ignores an empty request.
         }
+        readingPaused = true;
+        resumeReading();
+    }
+
+    private void resumeReading() {
+        if (readingPaused && !ended && !queue.isOverdrawn()) {
+            readingPaused = false;
+            out.request(1);
+        }
     }
 
     private void create(WatchCreateRequest request) {
@@ -193,8 +215,8 @@ final class WatchStream
                 .unreadable()
                 .isRefused(UnreadableWatches.Id.of(request, from), System.nanoTime())) {
             refusal = UnreadableWatches.REASON;
-        } else if (!dispatcher.memory().calls().tryReserve(WatchSubscription.heapBytes(span))) {
-            refusal = EtcdError.asGoStatusText(dispatcher.memory().tooManyCalls());
+        } else if (!watcherMemory.tryAdd(WatchSubscription.heapBytes(span))) {
+            refusal = EtcdError.asGoStatusText(OpenCalls.noRoom(call));
         }
         if (refusal != null) {
             send(
@@ -261,14 +283,13 @@ final class WatchStream
             bytes += WatchSubscription.heapBytes(each.span());
         }
         long released = bytes;
-        WatchMemoryLimit memory = dispatcher.memory().calls();
-        dispatcher.afterRequests(() -> memory.release(released));
+        dispatcher.afterRequests(() -> watcherMemory.subtract(released));
     }
 
     private boolean forgetCompacted(long id) {
         boolean known = compacted.remove(id);
         if (known) {
-            dispatcher.memory().calls().release(COMPACTED_ID_BYTES);
+            watcherMemory.subtract(COMPACTED_ID_BYTES);
         }
         return known;
     }
@@ -279,7 +300,7 @@ final class WatchStream
      */
     private void sendStreamProgress(int notifications) {
         if (progressInFlight) {
-            progressWaiting = Math.min(progressWaiting + notifications, QUEUED_CONTROL_MAX);
+            progressWaiting = Math.min(progressWaiting + notifications, PROGRESS_WAITING_MAX);
             return;
         }
         progressInFlight = true;
@@ -333,7 +354,9 @@ final class WatchStream
                             flushToEventLoop(); // earlier events come first
                             loop.execute(() -> {
                                 if (!ended && stillValid.getAsBoolean()) {
-                                    for (int i = 0; i < notifications; i++) {
+                                    for (int i = 0;
+                                            i < notifications && !queue.isOverdrawn();
+                                            i++) {
                                         send(response);
                                     }
                                 }
@@ -375,22 +398,14 @@ final class WatchStream
             return pause(to);
         }
         EncodedWatchResponse whole = dispatcher.encoder().encodeCached(events, revision, executor);
-        if (!queue.hasRoomFor(whole)) {
-            return pause(to);
-        }
-        for (EncodedWatchResponse encoded : to.fragment(whole)) {
-            stage(new WatchSendQueue.Entry(to, to.id(), encoded, null));
-        }
-        return true;
+        prepareFlush();
+        return queue.tryStage(to, whole) || pause(to);
     }
 
     /** Like {@link #offer}, for events that are read while they are sent. */
     boolean offerLarge(WatchSubscription to, LargeWatchResponse response) {
-        if (!queue.hasRoomForLarge()) {
-            return pause(to);
-        }
-        stage(WatchSendQueue.Entry.of(to, to.id(), response));
-        return true;
+        prepareFlush();
+        return queue.tryStageLarge(to, response) || pause(to);
     }
 
     private boolean pause(WatchSubscription watcher) {
@@ -400,17 +415,16 @@ final class WatchStream
         if (!retryRequested.getAndSet(true)) {
             loop.execute(() -> {
                 retryRequested.set(false);
-                sender.retryLater();
+                sender.drain();
             });
         }
         return false;
     }
 
-    private void stage(WatchSendQueue.Entry response) {
+    private void prepareFlush() {
         if (!queue.hasStaged()) {
             dispatcher.scheduleFlush(this);
         }
-        queue.stage(response);
     }
 
     /**
@@ -454,7 +468,7 @@ final class WatchStream
         loop.execute(() -> {
             if (subscriptions.remove(subscription.id(), subscription)) {
                 remove(List.of(subscription));
-                dispatcher.memory().calls().reserve(COMPACTED_ID_BYTES);
+                boolean _ = watcherMemory.forceAdd(COMPACTED_ID_BYTES);
                 compacted.add(subscription.id());
                 if (compacted.size() > COMPACTED_MAX) {
                     boolean _ = forgetCompacted(compacted.getFirst());
@@ -484,10 +498,7 @@ final class WatchStream
 
     /** Sends a control response after all queued responses. */
     private void send(WatchResponse response) {
-        WatchMemoryLimit memory = dispatcher.memory().queued();
-        if (queue.size() >= QUEUED_CONTROL_MAX && !memory.isBelow(memory.bytesMax())) {
-            abort(WatchSender.TOO_SLOW);
-        } else if (!ended) {
+        if (!ended) {
             queue.addControl(response, false);
             sender.drain();
         }
@@ -495,12 +506,8 @@ final class WatchStream
 
     @Override
     public void onDrained() {
-        if (paused.isEmpty() || !queue.isDrained()) {
-            return;
-        }
-        WatchMemoryLimit memory = dispatcher.memory().queued();
-        if (!memory.isBelow(memory.bytesMax())) {
-            sender.retryLater();
+        resumeReading();
+        if (paused.isEmpty() || !queue.tryResume(out.isReady(), sender::drain)) {
             return;
         }
         for (WatchSubscription each : List.copyOf(paused)) {
@@ -529,21 +536,8 @@ final class WatchStream
         if (ended) {
             return;
         }
-        // The gateway would keep a whole response for a client that does not read.
-        boolean discard = call.isJson() && !out.isReady() && status.equals(WatchSender.TOO_SLOW);
         end();
         out.onError(status.asRuntimeException());
-        if (discard) {
-            call.reset();
-            // If the client does not even read its socket, the reset cannot be written.
-            Runnable close =
-                    () -> {
-                        if (!call.hasEnded()) {
-                            call.closeConnection();
-                        }
-                    };
-            var _ = loop.schedule(close, dispatcher.stallCheckNanos(), TimeUnit.NANOSECONDS);
-        }
     }
 
     void end() {
@@ -555,7 +549,7 @@ final class WatchStream
         dispatcher.unregister(this);
         remove(subscriptions.values());
         subscriptions.clear();
-        dispatcher.memory().calls().release((long) COMPACTED_ID_BYTES * compacted.size());
+        watcherMemory.subtract((long) COMPACTED_ID_BYTES * compacted.size());
         compacted.clear();
         sender.close();
     }

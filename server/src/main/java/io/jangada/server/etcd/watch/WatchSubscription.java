@@ -9,12 +9,16 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Span;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Watcher;
+import io.jangada.server.memory.HeapCost;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** One watcher that a client created on a stream. Turns its events into responses. */
 final class WatchSubscription implements Watcher.Listener {
+    /** The heap of one watcher without its keys, if it has its own range and is catching up. */
+    private static final int WATCHER_BYTES = 512;
+
     private final WatchStream stream;
     private final UnreadableWatches.Id identity;
     private final long id;
@@ -60,7 +64,9 @@ final class WatchSubscription implements Watcher.Listener {
 
     /** The heap that a watcher of {@code span} takes. */
     static long heapBytes(Span span) {
-        return WatchMemory.WATCHER_BYTES + (long) span.key().size() + span.end().size();
+        return WATCHER_BYTES
+                + HeapCost.ofArray(span.key().size())
+                + HeapCost.ofArray(span.end().size());
     }
 
     void markCancelled() {
@@ -112,11 +118,12 @@ final class WatchSubscription implements Watcher.Listener {
         return accepted;
     }
 
-    /** Splits a large response into fragments, if the client asked for that. */
+    /** Whether the client has asked to receive a response of this size in fragments. */
+    boolean needsFragments(EncodedWatchResponse whole) {
+        return whole.bytes() >= messageBytesMax;
+    }
+
     List<EncodedWatchResponse> fragment(EncodedWatchResponse whole) {
-        if (whole.bytes() < messageBytesMax) {
-            return List.of(whole);
-        }
         List<EncodedWatchResponse> fragments = new ArrayList<>();
         WatchResponse all = whole.decode();
         WatchResponse template =

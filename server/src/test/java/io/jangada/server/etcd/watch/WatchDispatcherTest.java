@@ -6,6 +6,7 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.Watcher;
+import io.jangada.server.TestHttpServer;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,8 @@ final class WatchDispatcherTest {
     /** Otherwise the watch thread would keep the old store in memory next to the new one. */
     @Test
     void releasesReplacedStoreAtOnce() throws Exception {
-        try (WatchDispatcher dispatcher = new WatchDispatcher(this::store, () -> 0)) {
+        try (WatchDispatcher dispatcher =
+                new WatchDispatcher(this::store, () -> 0, TestHttpServer.newAccount())) {
             dispatcher.onBatchApplied();
             assertThat(storesRead.poll(30, TimeUnit.SECONDS)).isSameAs(store);
             store = new Store();
@@ -50,7 +52,8 @@ final class WatchDispatcherTest {
     /** The store of a member that has moved to disk can be larger than all its other memory. */
     @Test
     void keepsNoReferenceToAReplacedStoreWhileItIsWatched() throws Exception {
-        try (WatchDispatcher dispatcher = new WatchDispatcher(() -> store, () -> 0)) {
+        try (WatchDispatcher dispatcher =
+                new WatchDispatcher(() -> store, () -> 0, TestHttpServer.newAccount())) {
             dispatcher.onBatchApplied();
             dispatcher.watches().add(new Watcher(Span.ALL, 2, new IgnoringListener()));
             awaitWatched(dispatcher);
@@ -85,7 +88,8 @@ final class WatchDispatcherTest {
 
     @Test
     void stopsCallThatRegistersAfterClose() {
-        WatchDispatcher dispatcher = new WatchDispatcher(this::store, () -> 0);
+        WatchDispatcher dispatcher =
+                new WatchDispatcher(this::store, () -> 0, TestHttpServer.newAccount());
         dispatcher.close();
         AtomicBoolean stopped = new AtomicBoolean();
         dispatcher.register(

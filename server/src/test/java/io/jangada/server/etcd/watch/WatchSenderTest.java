@@ -22,10 +22,12 @@ import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
 import io.jangada.kv.engine.MemoryEngineDirectory;
-import io.jangada.server.TestHttpServer;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.memory.CallMemory;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 import io.jangada.server.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -48,15 +50,16 @@ import javax.net.ssl.SSLSession;
 
 /** What a stream's sender holds for a client that reads, and for one that does not. */
 final class WatchSenderTest {
-    private static final long CHECK_NANOS = 1_000_000;
     private static final Value VALUE = Value.of("v".repeat(1 << 20));
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
-    private WatchMemory memory = WatchMemory.of(64 << 20, 16 << 20, "get more");
+    private MemoryAccount memory = new MemoryAccount(32 << 20, "get more", () -> 0);
+    private final WatchDispatcher dispatcher = new WatchDispatcher(Store::new, () -> 0, memory);
 
     @AfterEach
     void stop() {
         loop.shutdownNow();
+        dispatcher.close();
     }
 
     private <T> T onLoop(Supplier<T> work) {
@@ -116,8 +119,25 @@ final class WatchSenderTest {
     }
 
     private void assertNothingIsReserved() {
-        assertThat(onLoop(() -> memory.queued().reservedBytes())).isZero();
-        assertThat(onLoop(() -> memory.transfers().reservedBytes())).isZero();
+        for (MemoryKind kind : MemoryKind.values()) {
+            assertThat(onLoop(() -> memory.usedBytes(kind))).as(kind.label()).isZero();
+        }
+    }
+
+    private static EncodedWatchResponse response(int bytes) {
+        return EncodedWatchResponse.of(
+                head().toBuilder().setCancelReason("v".repeat(bytes)).build());
+    }
+
+    /** Takes all memory of a kind, that for small reservations too. */
+    private List<Reservation> fill(MemoryKind kind) {
+        List<Reservation> held = new ArrayList<>();
+        for (long bytes = 1 << 20; bytes > 0; bytes /= 2) {
+            do {
+                held.add(memory.newClient().newReservation(kind));
+            } while (held.getLast().tryResize(bytes));
+        }
+        return held;
     }
 
     @Test
@@ -138,59 +158,97 @@ final class WatchSenderTest {
     }
 
     @Test
-    void stalledClientLosesItsPin() throws Exception {
+    void pinCountsForTheStallRuleAndEndsWithTheStream() throws Exception {
         Store store = storeOnDisk();
         Client client = new Client(3);
-        long start = System.nanoTime();
+        assertThat(onLoop(client.call.memory()::pinsHistory)).isFalse();
         client.queue(deleteLarge(store, 5));
+        assertThat(onLoop(client.call.memory()::pinsHistory)).isTrue();
 
-        assertThat(await(client.aborted)).isSameAs(WatchSender.TOO_SLOW);
-        assertThat(System.nanoTime() - start)
-                .isGreaterThan(WatchSender.PINNED_CHECKS_MAX * CHECK_NANOS);
+        client.end();
         await(whenUnpinned(store));
         assertNothingIsReserved();
     }
 
     @Test
-    void stalledClientKeepsItsResponsesUntilOthersLackMemory() throws Exception {
-        Client client = new Client(1);
-        client.queue(
-                EncodedWatchResponse.of(
-                        head().toBuilder().setCancelReason(VALUE.toString()).build()));
-        // Timers of the event loop run in order, so this many checks have passed afterwards.
-        for (int i = 0; i < 4 * WatchSender.PINNED_CHECKS_MAX; i++) {
-            loop.schedule(() -> {}, CHECK_NANOS, TimeUnit.NANOSECONDS).get();
-        }
-        assertThat(client.aborted).isNotDone();
+    void everyHolderOfASharedResponseIsInTheWayOfOthers() {
+        EncodedWatchResponse shared = response(1 << 20);
+        List<Client> clients = List.of(new Client(0), new Client(0));
+        assertThat(clients).allMatch(client -> client.offer(shared));
+        assertThat(clients).noneMatch(client -> onLoop(client.call.memory()::isContended));
 
-        assertThat(memory.queued().tryReserve(Integer.MAX_VALUE)).isFalse();
-        assertThat(await(client.aborted)).isSameAs(WatchSender.TOO_SLOW);
+        assertThat(new Client(1).offer(response(14 << 20))).isFalse();
+        assertThat(clients).allMatch(client -> onLoop(client.call.memory()::isContended));
+        clients.forEach(Client::end);
         assertNothingIsReserved();
     }
 
     @Test
     void sharedResponseCountsOnceAndSendBuffersStayBounded() {
-        EncodedWatchResponse shared =
-                EncodedWatchResponse.of(
-                        head().toBuilder().setCancelReason(VALUE.toString()).build());
+        EncodedWatchResponse shared = response(200 << 10);
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            clients.add(new Client(2, TimeUnit.HOURS.toNanos(1)));
-            clients.getLast().queue(shared);
+            clients.add(new Client(2));
+            assertThat(clients.getLast().offer(shared)).isTrue();
         }
-        assertThat(memory.queued().reservedBytes()).isBetween(1L << 20, 2L << 20);
-        assertThat(memory.sendBuffers().reservedBytes())
-                .isLessThanOrEqualTo(memory.sendBuffers().bytesMax() + (64 << 10));
+        assertThat(memory.usedBytes(MemoryKind.EVENTS))
+                .isEqualTo(shared.heapBytes() + dispatcher.sendBufferBytes().get());
+        assertThat(clients.getFirst().largestWrite).isEqualTo(64 << 10);
         assertThat(clients.getLast().largestWrite).isEqualTo(4 << 10);
     }
 
     @Test
+    void readerGetsShortEventsWhileAllMemoryIsTaken() {
+        List<Reservation> _ = fill(MemoryKind.EVENTS);
+        Client reader = new Client(Integer.MAX_VALUE);
+        Client stalled = new Client(0);
+        for (int i = 0; i < 10; i++) {
+            EncodedWatchResponse event = response(1500);
+            assertThat(stalled.offer(event)).isEqualTo(i == 0);
+            assertThat(reader.offer(event)).isTrue();
+        }
+        assertThat(reader.received.size()).isGreaterThan(15_000);
+    }
+
+    @Test
+    void onlyAStreamThatIsReadWaitsForMemory() throws Exception {
+        List<Reservation> held = fill(MemoryKind.EVENTS);
+        Client reader = new Client(Integer.MAX_VALUE);
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        for (Client client : List.of(new Client(0), reader)) {
+            assertThat(client.offer(response(100 << 10))).isFalse();
+            assertThat(
+                            onLoop(() ->
+                                    client.queue.tryResume(
+                                            client.isReady(), () -> resumed.complete(true))))
+                    .isFalse();
+        }
+        assertThat(memory.waiterCount(MemoryKind.EVENTS)).isOne();
+
+        held.forEach(Reservation::close);
+        await(resumed);
+        assertThat(reader.offer(response(100 << 10))).isTrue();
+        await(reader.firstMessage);
+        assertNothingIsReserved();
+    }
+
+    @Test
+    void largeResponseWaitsForMemory() throws Exception {
+        List<Reservation> held = fill(MemoryKind.EVENTS);
+        Client client = new Client(Integer.MAX_VALUE);
+        client.queue(deleteLarge(storeOnDisk(), 5));
+        assertThat(memory.waiterCount(MemoryKind.EVENTS)).isOne();
+        held.forEach(Reservation::close);
+        await(client.firstMessage);
+    }
+
+    @Test
     void cancelsTheWatcherOfAnEventThatCanNeverBeSent() throws Exception {
-        memory = WatchMemory.of(8 << 20, 16 << 20, "get more");
+        memory = new MemoryAccount(2 << 20, "get more", () -> 0);
         Store store = storeOnDisk();
         Client client = new Client(Integer.MAX_VALUE);
         client.queue(deleteLarge(store, 5));
-        assertThat(await(client.cancelled)).contains("revision 9", "limit of 2097152", "get more");
+        assertThat(await(client.cancelled)).contains("revision 9", "limit of 1048576", "get more");
         await(whenUnpinned(store));
         assertNothingIsReserved();
     }
@@ -219,7 +277,7 @@ final class WatchSenderTest {
     private final class Client extends ServerCallStreamObserver<WatchOutput>
             implements WatchSender.Owner {
         final CompletableFuture<Boolean> firstMessage = new CompletableFuture<>();
-        final CompletableFuture<Status> aborted = new CompletableFuture<>();
+        final Call call = new Call();
         final CompletableFuture<String> cancelled = new CompletableFuture<>();
         ByteString received = ByteString.EMPTY;
         int largestWrite;
@@ -229,28 +287,34 @@ final class WatchSenderTest {
         private int writesLeft;
 
         Client(int writes) {
-            this(writes, CHECK_NANOS);
-        }
-
-        Client(int writes, long checkNanos) {
             writesLeft = writes;
-            try (WatchDispatcher dispatcher =
-                    new WatchDispatcher(Store::new, () -> 0, memory, checkNanos)) {
-                queue = dispatcher.newSendQueue();
-                sender = new WatchSender(dispatcher, queue, this, new Call(), this);
-            }
+            queue = dispatcher.newSendQueue(call);
+            sender = new WatchSender(dispatcher, queue, this, call, this);
         }
 
         void queue(StoredEvents events) {
-            queue(
-                    WatchSendQueue.Entry.of(
-                            subscription(),
-                            3,
-                            new LargeWatchResponse(events, head(), Long.MAX_VALUE)));
+            assertThat(
+                            queue.tryStageLarge(
+                                    subscription(),
+                                    new LargeWatchResponse(events, head(), Long.MAX_VALUE)))
+                    .isTrue();
+            flush();
         }
 
-        void queue(EncodedWatchResponse response) {
-            queue(new WatchSendQueue.Entry(subscription(), 3, response, null));
+        boolean offer(EncodedWatchResponse response) {
+            boolean accepted = queue.hasRoom() && queue.tryStage(subscription(), response);
+            flush();
+            return accepted;
+        }
+
+        void end() {
+            CompletableFuture.runAsync(
+                            () -> {
+                                sender.close();
+                                sender.releaseTransport();
+                            },
+                            loop)
+                    .join();
         }
 
         @SuppressWarnings("NullAway") // The sender never reaches the stream through its watcher.
@@ -259,8 +323,7 @@ final class WatchSenderTest {
                     null, 3, WatchCreateRequest.getDefaultInstance(), 0, Span.ALL, 1);
         }
 
-        private void queue(WatchSendQueue.Entry entry) {
-            queue.stage(entry);
+        private void flush() {
             List<WatchSendQueue.Entry> staged = queue.takeStaged();
             CompletableFuture.runAsync(
                             () -> {
@@ -299,7 +362,7 @@ final class WatchSenderTest {
         @Override
         public void abort(Status status) {
             sender.close();
-            aborted.complete(status);
+            firstMessage.completeExceptionally(status.asException());
         }
 
         @Override
@@ -348,12 +411,7 @@ final class WatchSenderTest {
         @Override
         public synchronized CallMemory memory() {
             if (callMemory == null) {
-                callMemory =
-                        new CallMemory(
-                                TestHttpServer.newAccount().newClient(),
-                                eventLoop(),
-                                0,
-                                () -> false);
+                callMemory = new CallMemory(memory.newClient(), eventLoop(), 0, () -> false);
             }
             return callMemory;
         }
