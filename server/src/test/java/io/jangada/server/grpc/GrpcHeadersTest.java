@@ -2,6 +2,8 @@ package io.jangada.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 
 import org.junit.jupiter.api.Test;
@@ -25,5 +27,16 @@ final class GrpcHeadersTest {
                                                 .add("te", "trailers"))
                                 .keys())
                 .containsExactly("token");
+    }
+
+    @Test
+    void errorThatQuotesALongInputKeepsBothEndsAndFitsAClientsHeaders() {
+        Status error =
+                Status.INVALID_ARGUMENT.withDescription(
+                        "the name " + "€".repeat(100_000) + " is invalid");
+        assertThat(GrpcHeaders.trailers(error, new Metadata()).get("grpc-message").toString())
+                .startsWith("the name ")
+                .endsWith(" is invalid")
+                .hasSizeLessThan(7500);
     }
 }

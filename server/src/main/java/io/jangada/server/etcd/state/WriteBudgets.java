@@ -49,7 +49,10 @@ public final class WriteBudgets {
 
     /** Sets the source of the free memory, once the member serves clients. Any thread. */
     public void setFreeBytes(LongSupplier source) {
-        freeBytes = source;
+        long all = ResultSizeLimits.oneResponseBytesMax(MemoryBudget.current().accountBytes());
+        // A result may overdraw the account by this much, so a short lack does not cost a response.
+        long overdraft = all / 16;
+        freeBytes = () -> Math.min(all, source.getAsLong() + overdraft);
     }
 
     public ResultBudget next(boolean onDisk) {
