@@ -48,6 +48,8 @@ final class RocksDbEngine implements StorageEngine {
     private final RocksDbDirectory owner;
     private final DiskSpace space;
     private final DamageRecord damage;
+    private final LongKeyLimit longKeys;
+    private final SmallFileMerger merger;
     private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
     private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
@@ -73,6 +75,8 @@ final class RocksDbEngine implements StorageEngine {
             NativeDatabase database, RocksDbDirectory owner, DiskSpace space, DamageRecord damage) {
         this.space = space;
         this.damage = damage;
+        this.longKeys = new LongKeyLimit(database, owner.memoryBytes());
+        this.merger = new SmallFileMerger(database, space);
         this.database = database;
         this.owner = owner;
         this.reader = new RocksDbReader(database, database.reading, this::record);
@@ -92,8 +96,13 @@ final class RocksDbEngine implements StorageEngine {
     }
 
     private void poll() {
+        updateKeyLimit();
         space.measure();
         pollError();
+    }
+
+    private void updateKeyLimit() {
+        longKeys.update(property("rocksdb.live-sst-files-size"));
     }
 
     private void pollError() {
@@ -173,6 +182,7 @@ final class RocksDbEngine implements StorageEngine {
                 flusher,
                 () -> {
                     flushNow();
+                    updateKeyLimit();
                     requestMerge();
                 });
     }
@@ -184,7 +194,7 @@ final class RocksDbEngine implements StorageEngine {
         try {
             compactor.execute(() -> {
                 mergeQueued.set(false);
-                new SmallFileMerger(database, space).mergeAll();
+                merger.mergeAll();
             });
         } catch (RejectedExecutionException ignored) {
             // The engine was closed meanwhile.
@@ -404,6 +414,11 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public boolean isWaitingForSpace() {
         return diskFull;
+    }
+
+    @Override
+    public int keyBytesMax() {
+        return longKeys.keyBytesMax();
     }
 
     @Override

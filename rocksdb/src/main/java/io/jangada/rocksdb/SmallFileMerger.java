@@ -8,9 +8,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Merges runs of small table files. RocksDB only moves a flushed file whose keys overlap no other,
@@ -27,6 +30,9 @@ final class SmallFileMerger {
     private final NativeDatabase database;
     private final DiskSpace space;
 
+    /** Files that are small only by compression. A merge would hold all their indexes in memory. */
+    private final Set<String> withLargeIndex = new HashSet<>();
+
     SmallFileMerger(NativeDatabase database, DiskSpace space) {
         this.database = database;
         this.space = space;
@@ -34,6 +40,7 @@ final class SmallFileMerger {
 
     /** Merges until no run is left, the disk has no room to spare, or the database closes. */
     void mergeAll() {
+        withLargeIndex.removeIf(name -> !Files.exists(pathOf(name)));
         for (ColumnFamilyHandle family : database.families) {
             boolean merged = true;
             while (merged && hasRoom()) {
@@ -54,7 +61,9 @@ final class SmallFileMerger {
             for (LevelMetaData level : database.db.getColumnFamilyMetaData(family).levels()) {
                 List<String> run = level.level() == 0 ? List.of() : findRun(level.files());
                 if (!run.isEmpty()) {
-                    merge(family, run, level.level());
+                    if (!excludeLargeIndexes(run)) {
+                        merge(family, run, level.level());
+                    }
                     return true;
                 }
             }
@@ -68,10 +77,12 @@ final class SmallFileMerger {
     }
 
     /** Returns the names of the first run among {@code files}, which are in key order, or none. */
-    private static List<String> findRun(List<SstFileMetaData> files) {
+    private List<String> findRun(List<SstFileMetaData> files) {
         List<String> run = new ArrayList<>();
         for (SstFileMetaData file : files) {
-            if (file.size() >= SMALL_FILE_BYTES || file.beingCompacted()) {
+            if (file.size() >= SMALL_FILE_BYTES
+                    || file.beingCompacted()
+                    || withLargeIndex.contains(file.fileName())) {
                 run.clear();
                 continue;
             }
@@ -87,12 +98,28 @@ final class SmallFileMerger {
             throws RocksDBException {
         // A compaction that meets corruption fails the engine, which a sole voter cannot rebuild.
         for (String name : run) {
-            TableVerifier.verify(Path.of(database.directory.toString(), name));
+            TableVerifier.verify(pathOf(name));
         }
         try (CompactionOptions options = new CompactionOptions()) {
             // This value selects the compression of the column family.
             options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION);
             database.db.compactFiles(options, family, run, level, 0, null);
         }
+    }
+
+    /** Returns whether {@code run} has a file that must not be merged. */
+    private boolean excludeLargeIndexes(List<String> run) throws RocksDBException {
+        boolean found = false;
+        for (String name : run) {
+            if (TableVerifier.properties(pathOf(name)).getIndexSize() >= SMALL_FILE_BYTES) {
+                withLargeIndex.add(name);
+                found = true;
+            }
+        }
+        return found;
+    }
+
+    private Path pathOf(String name) {
+        return Path.of(database.directory.toString(), name);
     }
 }

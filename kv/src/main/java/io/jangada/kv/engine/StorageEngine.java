@@ -69,6 +69,15 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
         return false;
     }
 
+    /**
+     * The length of the longest key that the engine has memory for now, or {@link
+     * Integer#MAX_VALUE} for any. The owner should refuse requests that add longer ones; {@link
+     * #write} accepts them. Cheap, and never throws.
+     */
+    default int keyBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
     /** The approximate size of the engine's files, in bytes. Never throws. */
     long diskBytes();
 
