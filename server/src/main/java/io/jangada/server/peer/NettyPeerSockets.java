@@ -54,6 +54,11 @@ import javax.net.ssl.SSLException;
 public final class NettyPeerSockets implements PeerSockets {
     private static final boolean EPOLL = Epoll.isAvailable();
 
+    /** gRPC allows any rate of stream resets. A peer resets a stream only when it gives it up. */
+    static final int RESETS_MAX = 1000;
+
+    private static final int RESETS_WINDOW_SECONDS = 10;
+
     /**
      * Peers offer only HTTP/2. A tool such as curl offers both, and wants {@link PeerEndpoints}.
      */
@@ -129,6 +134,7 @@ public final class NettyPeerSockets implements PeerSockets {
                 .channelFactory(
                         () -> newServerChannel(unbound.next(), limiter, first.tls() && tls != null))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                .maxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
                 .flowControlWindow(WINDOW_BYTES);
     }
 

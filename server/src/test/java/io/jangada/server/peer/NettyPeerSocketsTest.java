@@ -23,6 +23,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -104,6 +105,41 @@ final class NettyPeerSocketsTest {
         }
         shutDown();
         assertThat(memory.usedBytes(MemoryKind.CONNECTIONS)).isZero();
+    }
+
+    @Test
+    void cutsOffAFloodOfResets() throws Exception {
+        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        TransportSettings settings =
+                new TransportSettings(
+                        new ServerId(1),
+                        List.of(any),
+                        new TreeMap<>(),
+                        1,
+                        1,
+                        "a=1",
+                        TransportLimits.DEFAULT);
+        Server server = sockets.newServerBuilder(settings).build().start();
+        StringBuilder flood = new StringBuilder("000000040000000000"); // SETTINGS
+        for (int i = 0; i < 3 * NettyPeerSockets.RESETS_MAX; i++) {
+            flood.append("0000030104%08x838684".formatted(2 * i + 1)); // HEADERS
+            flood.append("0000040300%08x00000008".formatted(2 * i + 1)); // RST_STREAM
+        }
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream()
+                    .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            try {
+                socket.getOutputStream().write(HexFormat.of().parseHex(flood));
+                assertThat(socket.getInputStream().readAllBytes())
+                        .asString(StandardCharsets.ISO_8859_1)
+                        .contains("too_many_rststreams");
+            } catch (SocketException reset) {
+                // The server has closed with unread input. An open connection would time out.
+            }
+        } finally {
+            server.shutdownNow().awaitTermination();
+        }
     }
 
     private static String getVersion(Server server) throws IOException {
