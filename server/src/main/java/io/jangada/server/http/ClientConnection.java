@@ -72,7 +72,7 @@ final class ClientConnection {
         ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
     }
 
-    /** Keeps the reserve for vital calls, and counts refused calls, which have no reservation. */
+    /** Leaves the reserve if it can, and counts refused calls, which have no reservation. */
     private final class Admission implements HttpHandler {
         private final HttpHandler routes;
 
@@ -82,13 +82,10 @@ final class ClientConnection {
 
         @Override
         public void handle(HttpExchange exchange) {
-            if (!entry.isInReserve()
-                    || table.tryCharge(entry)
-                    || VitalRoutes.contains(exchange.target())) {
-                routes.handle(exchange);
-            } else {
-                routes.refuse(exchange);
+            if (entry.isInReserve()) {
+                boolean _ = table.tryCharge(entry);
             }
+            routes.handle(exchange);
         }
 
         @Override

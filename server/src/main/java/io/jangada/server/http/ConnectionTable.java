@@ -16,7 +16,8 @@ import java.util.function.Predicate;
  * them make room when memory is short. Thread-safe.
  *
  * <p>Connections without a call go first. If none is left, a new connection gets into the reserve,
- * where it serves only {@link VitalRoutes}, and buffers displace those that were held longest.
+ * where it lasts until there is room or newer ones displace it. Buffers displace those that were
+ * held longest.
  */
 public final class ConnectionTable {
     /** The newest connections stay, so that each has time for its first request. */
@@ -149,7 +150,7 @@ public final class ConnectionTable {
             trimUnused(entry);
         }
         while (!entry.ordinary.tryResize(bytes)) {
-            if (!evictIdle(other -> !other.equals(entry)) && !evictOldestBuffers()) {
+            if (!evictIdle(regular, other -> !other.equals(entry)) && !evictOldestBuffers()) {
                 return false;
             }
         }
@@ -166,6 +167,7 @@ public final class ConnectionTable {
         while (account.usedBytes(MemoryKind.CONNECTIONS) > bytesMax) {
             long now = System.nanoTime();
             if (!evictIdle(
+                    regular,
                     other ->
                             !other.equals(growing)
                                     && other.usedUntilNanos - now <= 0
@@ -175,7 +177,7 @@ public final class ConnectionTable {
         }
     }
 
-    /** Connections take half of the reserve at most, because their calls need it too. */
+    /** Connections take half of the reserve at most, because renewals and probes need it too. */
     private void chargeReserve(Entry entry) {
         long bytes = entry.fixedBytes + entry.bufferBytes;
         long bytesMax = account.guaranteedBytes(MemoryKind.RESERVE) / 2;
@@ -187,19 +189,21 @@ public final class ConnectionTable {
         regular.remove(entry);
         inReserve.add(entry);
         while (inReserve.stream().mapToLong(each -> each.reserve.bytes()).sum() > bytesMax) {
-            evict(inReserve.iterator().next());
+            if (!evictIdle(inReserve, _ -> true)) {
+                evict(inReserve.iterator().next());
+            }
         }
     }
 
     /** Frees a file descriptor of {@code server}. Returns false if no connection can give one. */
     synchronized boolean evictIdleOf(HttpServer server) {
-        return evictIdle(entry -> entry.server.equals(server));
+        return evictIdle(regular, entry -> entry.server.equals(server));
     }
 
-    private boolean evictIdle(Predicate<Entry> eligible) {
+    private boolean evictIdle(Set<Entry> candidates, Predicate<Entry> eligible) {
         while (true) {
             Entry oldest = null;
-            for (Entry entry : regular) {
+            for (Entry entry : candidates) {
                 if (!entry.hasCalls()
                         && entry.number < nextNumber - PROTECTED_CONNECTIONS
                         && (oldest == null || entry.usedUntilNanos - oldest.usedUntilNanos < 0)

@@ -176,19 +176,20 @@ final class ConnectionMemoryTest {
     }
 
     @Test
-    void probeGetsInWhenEveryConnectionCarriesACall() {
+    void newClientGetsInWhenEveryConnectionCarriesACall() {
         List<TestConnection> busy = connect(20, get("/watch"));
         Reservation others = fill(MemoryKind.CONNECTIONS);
-        var _ = connect(100, PREFACE);
-        TestConnection late = connect(get("/watch"));
-        assertThat(late.received()).startsWith("HTTP/1.1 429");
-        var _ = connect(get("/livez"));
-        assertThat(exchanges.getLast().target()).isEqualTo("/livez");
+        assertThat(connect(30, get("/watch")).getFirst().isKept()).isFalse();
+        TestConnection late = connect(PREFACE + call(1));
+        assertThat(exchanges.getLast().target()).isEqualTo("/");
         assertThat(busy).allMatch(TestConnection::isKept);
+        long inReserve = account.usedBytes(MemoryKind.RESERVE);
+        assertThat(inReserve).isLessThanOrEqualTo(account.guaranteedBytes(MemoryKind.RESERVE) / 2);
 
         others.close();
-        late.send(get("/again"));
-        assertThat(exchanges.getLast().target()).isEqualTo("/again");
+        late.send(call(3));
+        assertThat(late.isKept()).isTrue();
+        assertThat(account.usedBytes(MemoryKind.RESERVE)).isLessThan(inReserve);
     }
 
     @Test
