@@ -53,11 +53,5 @@ public final class FakeCallContext extends CallContext {
     }
 
     @Override
-    public void reset() {}
-
-    @Override
-    public void closeConnection() {}
-
-    @Override
     public void whenEnded(Runnable action) {}
 }

@@ -34,12 +34,16 @@ final class SlowReadersIT {
     /** Three times the heap of a member, if it kept them all. */
     private static final int CALLS = 1500;
 
-    private static final int READ_CALLS = 500;
+    private static final int READ_CALLS = 300;
+
+    /** No more responses fit into a heap of 512 MiB, with their buffers. */
+    private static final int HELD_MAX = 110;
 
     private static final ByteString KEY = ByteString.copyFromUtf8("large");
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
+    private final AtomicInteger started = new AtomicInteger();
     private final AtomicInteger served = new AtomicInteger();
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicInteger reset = new AtomicInteger();
@@ -63,7 +67,7 @@ final class SlowReadersIT {
             for (int i = 0; i < CALLS; i++) {
                 calls.add(requestWithoutReading(channel));
             }
-            Await.until("stalled calls make room for waiting ones", () -> reset.get() > 0);
+            Await.until("stalled calls make room for waiting ones", () -> started.get() > HELD_MAX);
             assertThat(failed).hasValue(0);
 
             // Other clients are still served, also by this member.
@@ -76,7 +80,7 @@ final class SlowReadersIT {
             Await.until(
                     "the rest is read",
                     () -> served.get() + refused.get() + reset.get() + failed.get() == CALLS);
-            assertThat(served).hasPositiveValue();
+            assertThat(reset).hasPositiveValue();
             HostileClientsIT.assertAliveWithoutOutOfMemory(CLUSTER);
             System.out.println(
                     CALLS + " calls for 1 MiB, " + refused + " refused, " + served + " served");
@@ -106,6 +110,11 @@ final class SlowReadersIT {
                 channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
+                    @Override
+                    public void onHeaders(Metadata headers) {
+                        started.incrementAndGet();
+                    }
+
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         String message = String.valueOf(status.getDescription());

@@ -23,14 +23,11 @@ public final class StreamedMessage implements AutoCloseable {
     /** The largest message that protobuf can parse. */
     public static final long BYTES_MAX = Integer.MAX_VALUE;
 
-    private static final long NOT_WAITING = Long.MIN_VALUE;
-
     private final MessageLayout layout;
     private final Executor executor;
     private final Function<Throwable, Status> statusOfFault;
     private final Runnable release;
 
-    private volatile long waitingSinceNanos = System.nanoTime();
     private volatile @Nullable Deadline deadline;
 
     // Guarded by this.
@@ -95,12 +92,6 @@ public final class StreamedMessage implements AutoCloseable {
         deadline = new Deadline(atNanos, status);
     }
 
-    /** Returns for how long the client has not taken the next piece. */
-    public long stalledNanos() {
-        long since = waitingSinceNanos;
-        return since == NOT_WAITING ? 0 : System.nanoTime() - since;
-    }
-
     /** Releases the source of the elements, after the piece that is being encoded. Idempotent. */
     @Override
     public void close() {
@@ -136,13 +127,11 @@ public final class StreamedMessage implements AutoCloseable {
             return false;
         }
         encoding = true;
-        waitingSinceNanos = NOT_WAITING;
         return true;
     }
 
     /** Called on the executor. */
     void endPiece() {
-        waitingSinceNanos = System.nanoTime();
         synchronized (this) {
             encoding = false;
             if (!closed) {

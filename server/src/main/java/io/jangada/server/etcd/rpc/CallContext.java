@@ -100,12 +100,6 @@ public abstract class CallContext {
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public abstract boolean hasEnded();
 
-    /** Drops what is unsent of the response, and resets the call's stream. Event loop only. */
-    public abstract void reset();
-
-    /** Closes the call's connection without waiting for unsent data. Event loop only. */
-    public abstract void closeConnection();
-
     /** Runs {@code action} when the call has ended. Thread-safe. */
     public abstract void whenEnded(Runnable action);
 }

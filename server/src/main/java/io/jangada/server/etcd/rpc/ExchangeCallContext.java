@@ -74,16 +74,6 @@ public final class ExchangeCallContext extends CallContext {
     }
 
     @Override
-    public void reset() {
-        exchange.reset();
-    }
-
-    @Override
-    public void closeConnection() {
-        exchange.closeConnection();
-    }
-
-    @Override
     public void whenEnded(Runnable action) {
         exchange.whenEnded(action);
     }

@@ -432,12 +432,6 @@ final class WatchSenderTest {
         }
 
         @Override
-        public void reset() {}
-
-        @Override
-        public void closeConnection() {}
-
-        @Override
         public void whenEnded(Runnable action) {}
     }
 }
