@@ -39,14 +39,14 @@ import io.jangada.kv.Command;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Outcome;
-import io.jangada.server.etcd.lease.LeaseLimit;
-import io.jangada.server.memory.HeapPool;
+import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
@@ -74,6 +74,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /**
  * Watches, leases, locks and elections on the engine, with the limits of a heap of 32 MiB. No event
@@ -392,7 +393,10 @@ final class WatchesOnDiskTest {
     void refusesLeasesBeyondTheirShareButAnswersARetry(@TempDir Path other) throws Exception {
         MemoryBudget ofClass = MemoryBudget.current();
         MemoryBudget.of(0, 0, 8 << 20, MemoryBudget.HeapSource.OPTIONS).install();
-        long limit = new HeapPool(8 << 20).bytesMax(HeapPool.Use.LEASES) / LeaseLimit.LEASE_BYTES;
+        long limit =
+                MemoryAccount.of(MemoryBudget.current()).bytesMax(MemoryKind.STATE)
+                                / StateCosts.LEASE_BYTES
+                        + 1;
         try (TestMember full = TestMember.start(other);
                 GuardedEngine _ = new GuardedEngine(full)) {
             LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(full.channel());
@@ -401,16 +405,17 @@ final class WatchesOnDiskTest {
             var first = LeaseGrpc.newBlockingStub(SessionCalls.attempt(full.channel(), session, 1));
             long revoked = first.leaseGrant(grant).getID();
             var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
-            for (long id = 1; full.replica().store().leaseCount() < limit - 1; ) {
+            long last = leases.leaseGrant(grant).getID();
+            // Another member, which has a larger heap, may have proposed these.
+            for (long id = 1; full.replica().store().leaseCount() < limit; ) {
                 List<CompletableFuture<?>> grants = new ArrayList<>();
-                for (long left = Math.min(500, limit - 1 - full.replica().store().leaseCount());
+                for (long left = Math.min(500, limit - full.replica().store().leaseCount());
                         left > 0;
                         left--) {
                     grants.add(propose(full, new LeaseGrant(id++, 3600)));
                 }
                 grants.forEach(CompletableFuture::join);
             }
-            long last = leases.leaseGrant(grant).getID();
 
             assertThatThrownBy(() -> leases.leaseGrant(grant))
                     .hasMessageStartingWith("RESOURCE_EXHAUSTED: etcdserver: too many leases")
@@ -430,11 +435,12 @@ final class WatchesOnDiskTest {
             assertThat(leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount())
                     .isEqualTo(limit);
             var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(last).build());
+            // The other state, and what is kept free for it, takes the room of some leases.
+            LongStream.rangeClosed(1, 500)
+                    .mapToObj(id -> propose(full, new LeaseRevoke(id, 0)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
             assertThat(leases.leaseGrant(grant).getTTL()).isEqualTo(3600);
-
-            // Another member, which has a larger heap, may have proposed this.
-            var _ = propose(full, new LeaseGrant(-1, 3600)).join();
-            assertThat(full.replica().store().leaseCount()).isEqualTo(limit + 1);
         } finally {
             ofClass.install();
         }

@@ -15,7 +15,6 @@ import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.ReadmissionService;
 import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.kv.NestedTxnParser;
-import io.jangada.server.etcd.lease.LeaseLimit;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
@@ -44,8 +43,8 @@ import io.jangada.server.etcd.state.CompactionProgress;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
-import io.jangada.server.memory.HeapPool;
 import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.StateMemory;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
 import java.util.ArrayList;
@@ -104,6 +103,7 @@ public final class Services {
     public static Services of(
             Replica replica,
             MemoryAccount memory,
+            StateMemory state,
             CompactionProgress compactions,
             MemberChangeExecutor reconfiguring,
             BootGuard bootGuard,
@@ -116,8 +116,8 @@ public final class Services {
             BackupSettings backups,
             boolean timed) {
         Guard guard = new Guard(users.auth());
-        RequestExecutor calls = new RequestExecutor(replica, limits, guard, memory);
-        LeaseLimit.track(calls.heapPool(), replica::store);
+        RequestExecutor calls = new RequestExecutor(replica, limits, guard, memory, state);
+
         LockClaims claims = new LockClaims(replica);
         ClusterService cluster = new ClusterService(calls, reconfiguring);
         List<BindableService> built =
@@ -199,10 +199,6 @@ public final class Services {
 
     public MemoryAccount memory() {
         return executor.memory();
-    }
-
-    public HeapPool heapPool() {
-        return executor.heapPool();
     }
 
     public RequestExecutor executor() {

@@ -58,6 +58,7 @@ import io.jangada.server.frontend.ClientFrontend;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.StateMemory;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
@@ -446,6 +447,17 @@ public final class MemberServer implements AutoCloseable {
         return latency;
     }
 
+    private static StateMemory chargeState(
+            MemoryAccount memory, ServerStateMachine machine, Replica replica) {
+        StateMemory state = new StateMemory(memory);
+        machine.chargeTo(state, replica.sessionStats());
+        String warning = state.describeExcess();
+        if (warning != null) {
+            LOG.log(Level.WARNING, warning);
+        }
+        return state;
+    }
+
     private static ClientSide clientSide(
             ServerConfig config,
             MemoryAccount memory,
@@ -468,6 +480,7 @@ public final class MemberServer implements AutoCloseable {
                 Services.of(
                         replica,
                         memory,
+                        chargeState(memory, machine, replica),
                         machine.compactionProgress(),
                         reconfiguring,
                         bootGuard,

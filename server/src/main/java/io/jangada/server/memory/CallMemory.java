@@ -187,6 +187,20 @@ public final class CallMemory {
         return request == null ? 0 : request.bytes();
     }
 
+    /** Keeps the request charged, even if the call ends, until the result has run. Any thread. */
+    public synchronized Runnable pinRequest() {
+        Reservation pinned = request;
+        return pinned != null && reservations.remove(pinned) ? () -> unpin(pinned) : () -> {};
+    }
+
+    private synchronized void unpin(Reservation pinned) {
+        if (closed) {
+            pinned.close();
+        } else {
+            reservations.add(pinned);
+        }
+    }
+
     /** Call this when the service is done with the request. */
     public void releaseRequest() {
         if (request != null) {

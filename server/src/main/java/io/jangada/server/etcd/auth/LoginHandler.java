@@ -186,6 +186,7 @@ final class LoginHandler {
                 executor.proposeLogin(
                         call,
                         tokens.newLoginEntry(user),
+                        tokens.bytesNeededFor(user),
                         out,
                         token -> {
                             if (!passwordHash(auth.get().state(), user).equals(checkedHash)) {

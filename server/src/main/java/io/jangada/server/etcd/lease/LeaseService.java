@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.lease;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrantResponse;
@@ -64,14 +63,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                                 .setID(id)
                                 .setTTL(session == null ? ttl : grantedTtl(request, id, ttl))
                                 .build();
-        Store store = executor.replica().store();
-        // An ID that is in use gets its usual error.
-        Status full = store.lease(id) == null ? LeaseLimit.check(executor.heapPool(), store) : null;
-        if (full == null) {
-            executor.propose(new LeaseGrant(id, ttl), out, toResponse);
-        } else {
-            executor.rejectForLackOfSpace(full, out, toResponse);
-        }
+        executor.propose(new LeaseGrant(id, ttl), out, toResponse);
     }
 
     /**

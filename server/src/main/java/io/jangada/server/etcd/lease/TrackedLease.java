@@ -5,7 +5,7 @@ import io.jangada.kv.Lease;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the leader knows about one grant of a lease. Owned by the lease thread. {@link LeaseLimit}
+ * What the leader knows about one grant of a lease. Owned by the lease thread. {@code StateCosts}
  * counts on its size of 56 bytes.
  */
 final class TrackedLease {

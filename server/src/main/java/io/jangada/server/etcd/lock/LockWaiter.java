@@ -19,7 +19,6 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
-import io.jangada.server.etcd.lease.LeaseLimit;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
@@ -145,11 +144,6 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         }
         if (leaseId != 0) {
             claim(leaseId);
-            return;
-        }
-        Status full = LeaseLimit.check(executor.heapPool(), executor.replica().store());
-        if (full != null) {
-            fail(full.asRuntimeException());
             return;
         }
         long id = LeaseService.newId();

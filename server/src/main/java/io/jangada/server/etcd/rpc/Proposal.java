@@ -11,7 +11,15 @@ import io.jangada.node.SessionOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.StateCosts;
+import io.jangada.server.memory.CallMemory;
+import io.jangada.server.memory.StateMemory;
+import io.jangada.server.memory.StateMemory.Growth;
+import io.jangada.server.memory.StateMemory.Use;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -26,6 +34,7 @@ final class Proposal {
     }
 
     private final Replica replica;
+    private final StateMemory state;
     private final CallContext call;
     private final StreamObserver<?> out;
     private final UnaryOperator<Result.Answer> admit;
@@ -36,8 +45,16 @@ final class Proposal {
     private final Status before;
     private final boolean limitHeld;
 
-    Proposal(Replica replica, CallContext call, StreamObserver<?> out, AppliedCallback onSuccess) {
-        this(replica, call, out, UnaryOperator.identity(), onSuccess);
+    /** Why this attempt has asked its session to record {@link Refusal#NO_SPACE}. */
+    private io.grpc.@Nullable Status shortage;
+
+    Proposal(
+            Replica replica,
+            StateMemory state,
+            CallContext call,
+            StreamObserver<?> out,
+            AppliedCallback onSuccess) {
+        this(replica, state, call, out, UnaryOperator.identity(), onSuccess);
     }
 
     /**
@@ -45,12 +62,14 @@ final class Proposal {
      */
     Proposal(
             Replica replica,
+            StateMemory state,
             CallContext call,
             StreamObserver<?> out,
             UnaryOperator<Result.Answer> admit,
             AppliedCallback onSuccess) {
         this.admit = admit;
         this.replica = replica;
+        this.state = state;
         this.call = call;
         this.out = out;
         this.onSuccess = onSuccess;
@@ -76,27 +95,81 @@ final class Proposal {
     }
 
     /** Proposes {@code entry}, in the call's session if it has one. */
-    void submit(Caller caller, Bytes entry) {
+    void submit(Caller caller, Bytes entry, StateDemand demand) {
         SessionRequest session = call.session();
         if (session == null) {
-            submitWithoutSession(entry);
+            submitWithoutSession(entry, demand);
             return;
         }
+        Growth growth = state.tryGrow(demand.use(), demand.bytes());
+        if (growth != null) {
+            submitInSession(session, caller, entry, growth);
+        } else if (demand.use() == Use.RESPONSES
+                && state.mayFitSoon(demand.use(), demand.bytes())) {
+            // Most responses take far less than is reserved for them.
+            out.onError(SessionErrors.busy(state.describeShortage(Use.RESPONSES)));
+        } else {
+            refuse(caller, shortageOf(demand));
+        }
+    }
+
+    private void submitInSession(
+            SessionRequest session, Caller caller, Bytes entry, Growth growth) {
+        Growth record = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(session.id()));
+        if (record == null) {
+            growth.close();
+            out.onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
+            return;
+        }
+        Runnable unpin = pinRequest(entry);
         CompletableFuture<?> _ =
                 replica.proposeInSession(session.id(), entry, session.identity(caller))
                         .thenAccept(outcome -> {
+                            growth.close();
+                            record.close();
+                            unpin.run();
                             SessionOutcome<Result> admitted = admit(outcome);
                             call.eventLoop().execute(() -> complete(session, admitted));
                         });
     }
 
-    void submitWithoutSession(Bytes entry) {
+    void submitWithoutSession(Bytes entry, StateDemand demand) {
+        Growth growth = state.tryGrow(demand.use(), demand.bytes());
+        if (growth == null) {
+            fail(shortageOf(demand));
+            return;
+        }
+        Runnable unpin = pinRequest(entry);
         replica.proposeEncoded(
                 entry,
                 outcome -> {
+                    growth.close();
+                    unpin.run();
                     Outcome<Result> admitted = admit(outcome);
                     call.eventLoop().execute(() -> complete(admitted));
                 });
+    }
+
+    /** A proposal stays pending when its client cancels the call. */
+    private Runnable pinRequest(Bytes entry) {
+        return entry.size() <= CallMemory.INCLUDED_BYTES ? () -> {} : call.memory().pinRequest();
+    }
+
+    /**
+     * Ends a write that this member has no memory for, unless it is the retry of an applied one.
+     */
+    void refuse(Caller caller, io.grpc.Status error) {
+        if (call.session() == null) {
+            fail(error);
+        } else {
+            shortage = error;
+            submit(caller, RejectedRequest.encode(Refusal.NO_SPACE), StateDemand.NONE);
+        }
+    }
+
+    private io.grpc.Status shortageOf(StateDemand demand) {
+        return io.grpc.Status.RESOURCE_EXHAUSTED.withDescription(
+                "etcdserver: " + state.describeShortage(demand.use()));
     }
 
     private Outcome<Result> admit(Outcome<Result> outcome) {
@@ -140,7 +213,11 @@ final class Proposal {
 
     private void complete(SessionRequest session, long index, Result result) {
         switch (result) {
-            case Refusal refusal -> out.onError(SessionErrors.recorded(refusal));
+            case Refusal refusal ->
+                    out.onError(
+                            refusal == Refusal.NO_SPACE && shortage != null
+                                    ? shortage.asRuntimeException(SessionRequest.recordedTrailers())
+                                    : SessionErrors.recorded(refusal));
             case Result.Answer answer when DatabaseResultCodec.isWithoutResponse(answer) ->
                     out.onError(session.responseUnavailable(answer));
             case Result.Answer answer -> onSuccess.onApplied(index, answer);

@@ -27,9 +27,10 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultMemory;
-import io.jangada.server.memory.HeapPool;
+import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.StateMemory;
+import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,8 @@ public final class RequestExecutor {
     private final Limits limits;
     private final Guard guard;
     private final MemoryAccount memory;
-    private final HeapPool heapPool = new HeapPool(MemoryBudget.current().heapBytes());
+    private final StateMemory state;
+
     private final StoreReaders readers = new StoreReaders();
 
     /** Takes over the result of a write, whose pairs may still be on disk. */
@@ -70,8 +72,10 @@ public final class RequestExecutor {
      * @param limits the limits that a request is checked against before it is proposed
      * @param guard checks the caller's permissions before a request is proposed
      */
-    public RequestExecutor(Replica replica, Limits limits, Guard guard, MemoryAccount memory) {
+    public RequestExecutor(
+            Replica replica, Limits limits, Guard guard, MemoryAccount memory, StateMemory state) {
         this.memory = memory;
+        this.state = state;
         this.replica = replica;
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
@@ -86,8 +90,8 @@ public final class RequestExecutor {
         return memory;
     }
 
-    public HeapPool heapPool() {
-        return heapPool;
+    public StateMemory stateMemory() {
+        return state;
     }
 
     public StoreReaders readers() {
@@ -187,7 +191,8 @@ public final class RequestExecutor {
         }
         Caller caller = AuthenticationInterceptor.caller(call);
         Proposal proposal =
-                new Proposal(replica, call, out, admit, (_, result) -> onSuccess.accept(result));
+                new Proposal(
+                        replica, state, call, out, admit, (_, result) -> onSuccess.accept(result));
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
             return;
@@ -196,7 +201,19 @@ public final class RequestExecutor {
                 proposal,
                 caller,
                 next -> checkPermissions(proposal, caller, command, next),
-                () -> replica.encode(caller, command));
+                () -> submit(proposal, caller, command));
+    }
+
+    private void submit(Proposal proposal, Caller caller, Command command) {
+        Store store = replica.store();
+        Status tooLong = KeyLengthLimit.check(command, store.engine());
+        if (tooLong != null) {
+            proposal.refuse(caller, tooLong);
+            return;
+        }
+        boolean inSession = proposal.call().session() != null;
+        proposal.submit(
+                caller, replica.encode(caller, command), StateDemand.of(command, store, inSession));
     }
 
     /** A check of permissions that gives its verdict on the call's event loop; null permits. */
@@ -246,16 +263,16 @@ public final class RequestExecutor {
      * linearizable read, because this member may not have applied a recent grant.
      */
     private void authorizeAndPropose(
-            Proposal proposal, Caller caller, PermissionCheck check, Supplier<Bytes> entry) {
+            Proposal proposal, Caller caller, PermissionCheck check, Runnable submit) {
         check.run(denied -> {
             if (denied == null) {
-                proposal.submit(caller, entry.get());
+                submit.run();
             } else {
                 replica.read(outcome ->
                         proposal.call()
                                 .eventLoop()
                                 .execute(() ->
-                                        authorizeAgain(outcome, proposal, caller, check, entry)));
+                                        authorizeAgain(outcome, proposal, caller, check, submit)));
             }
         });
     }
@@ -265,14 +282,14 @@ public final class RequestExecutor {
             Proposal proposal,
             Caller caller,
             PermissionCheck check,
-            Supplier<Bytes> entry) {
+            Runnable submit) {
         if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
             proposal.fail(EtcdError.of(reason));
             return;
         }
         check.run(denied -> {
             if (denied == null) {
-                proposal.submit(caller, entry.get());
+                submit.run();
             } else {
                 reject(proposal, caller, denied);
             }
@@ -287,45 +304,10 @@ public final class RequestExecutor {
         if (proposal.call().session() != null
                 && RejectedRequest.canEncode(refusal)
                 && checkAuthenticated(caller) == null) {
-            proposal.submit(caller, RejectedRequest.encode(refusal));
+            proposal.submit(caller, RejectedRequest.encode(refusal), StateDemand.NONE);
         } else {
             proposal.fail(EtcdError.of(refusal));
         }
-    }
-
-    /**
-     * Rejects a write with {@code error}, unless it is the retry of one that was applied. A session
-     * records the rejection as {@link Refusal#NO_SPACE}.
-     */
-    public <T> void rejectForLackOfSpace(
-            Status error, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
-        CallContext call = CallContext.current();
-        StreamObserver<T> explaining =
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(T response) {
-                        out.onNext(response);
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        out.onCompleted();
-                    }
-
-                    @Override
-                    public void onError(Throwable cause) {
-                        String text = Status.fromThrowable(cause).getDescription();
-                        out.onError(
-                                EtcdError.NO_SPACE.text().equals(text)
-                                        ? error.asRuntimeException(
-                                                Status.trailersFromThrowable(cause))
-                                        : cause);
-                    }
-                };
-        reject(
-                withSmallResponse(call, explaining, toResponse),
-                AuthenticationInterceptor.caller(call),
-                Refusal.NO_SPACE);
     }
 
     /** Returns null if authentication is off or the caller is a user, and otherwise the reason. */
@@ -340,11 +322,13 @@ public final class RequestExecutor {
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
         Caller caller = AuthenticationInterceptor.caller(call);
+        Proposal proposal = withSmallResponse(call, out, toResponse);
+        StateDemand demand = new StateDemand(Use.USERS, StateCosts.ofChange(command));
         authorizeAndPropose(
-                withSmallResponse(call, out, toResponse),
+                proposal,
                 caller,
                 next -> next.accept(guard.checkRoot(caller)),
-                () -> replica.encode(caller, command));
+                () -> proposal.submit(caller, replica.encode(caller, command), demand));
     }
 
     /** Rejects a change of users or roles, unless it is the retry of one that was applied. */
@@ -363,6 +347,7 @@ public final class RequestExecutor {
             CallContext call, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
         return new Proposal(
                 replica,
+                state,
                 call,
                 out,
                 (_, result) -> {
@@ -376,7 +361,11 @@ public final class RequestExecutor {
      * response from the token. A second token does no harm, so a login ignores session headers.
      */
     public <T extends MessageLite> void proposeLogin(
-            CallContext call, Bytes login, StreamObserver<T> out, Function<String, T> toResponse) {
+            CallContext call,
+            Bytes login,
+            long tokenBytes,
+            StreamObserver<T> out,
+            Function<String, T> toResponse) {
         Proposal.AppliedCallback respond =
                 (index, _) -> {
                     try {
@@ -386,7 +375,8 @@ public final class RequestExecutor {
                         out.onError(rejected);
                     }
                 };
-        new Proposal(replica, call, out, respond).submitWithoutSession(login);
+        new Proposal(replica, state, call, out, respond)
+                .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
     }
 
     /** Builds and sends the response on the event loop after a linearizable read. */

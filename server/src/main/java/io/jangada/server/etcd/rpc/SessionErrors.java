@@ -41,4 +41,11 @@ public final class SessionErrors {
                 .getStatus()
                 .asRuntimeException(SessionRequest.recordedTrailers());
     }
+
+    /** Returns an error that leaves no trace in the session. Clients retry it by its last words. */
+    public static StatusRuntimeException busy(String cause) {
+        return Status.RESOURCE_EXHAUSTED
+                .withDescription(cause + ": " + EtcdError.TOO_MANY_REQUESTS.text())
+                .asRuntimeException();
+    }
 }

@@ -23,6 +23,9 @@ import io.jangada.server.etcd.rpc.SessionErrors;
 import io.jangada.server.etcd.rpc.SessionHeaders;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.StateCosts;
+import io.jangada.server.memory.StateMemory;
+import io.jangada.server.memory.StateMemory.Use;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -48,9 +51,16 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
                                 request.getTTL(),
                                 SessionMetadata.TTL_SECONDS_MIN,
                                 SessionMetadata.TTL_SECONDS_MAX);
+        StateMemory state = executor.stateMemory();
+        StateMemory.Growth growth = state.tryGrow(Use.SESSIONS, StateCosts.SESSION_BYTES);
+        if (growth == null) {
+            out.onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
+            return;
+        }
         CompletableFuture<?> _ =
                 executor.replica()
                         .openSession(Duration.ofSeconds(ttl))
+                        .whenComplete((_, _) -> growth.close())
                         .thenAcceptAsync(outcome -> respond(outcome, ttl, out), call.eventLoop());
     }
 

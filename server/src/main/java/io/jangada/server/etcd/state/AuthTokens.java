@@ -4,6 +4,8 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
+import io.jangada.server.memory.StateMemory;
+import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +15,11 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -48,6 +52,11 @@ public final class AuthTokens {
     private static final String RECORD_PREFIX = "login/";
     private static final int TIME_OFFSET = 1 + LENGTH;
     private static final int USER_OFFSET = TIME_OFFSET + Long.BYTES;
+
+    private static final long EXPIRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Without memory for tokens, a further login of root replaces its least recently used one. */
+    static final int ROOT_TOKENS_KEPT = 256;
 
     /**
      * A simple token with its user's password hash at the login, so that a password change
@@ -88,6 +97,11 @@ public final class AuthTokens {
     /** The simple tokens by their suffix, the log index, which is not secret. */
     private final Map<String, SimpleToken> tokensByIndex = new ConcurrentHashMap<>();
 
+    private final Map<String, Integer> countsByUser = new ConcurrentHashMap<>();
+    private final AtomicLong heapBytes = new AtomicLong();
+    private volatile @Nullable StateMemory memory;
+    private long lastExpiryNanos;
+
     /** The index of the last login that was applied here. */
     private volatile long lastLoginIndex;
 
@@ -119,6 +133,7 @@ public final class AuthTokens {
         this.clock = clock;
         this.wallClock = wallClock;
         this.ttlNanos = ttl.toNanos();
+        this.lastExpiryNanos = clock.getAsLong();
         this.local = new LocalTokens(random, clock, ttlNanos);
     }
 
@@ -161,11 +176,49 @@ public final class AuthTokens {
     /** Applies a login entry, which makes its token valid on this member. */
     public void applyLogin(Bytes login, long index) {
         long now = clock.getAsLong();
-        dropIf(stored -> now - stored.lastUsedNanos > ttlNanos);
+        boolean _ = dropExpired();
         if (login.at(0) == LOGIN_TAG && add(login, index, now)) {
             records.accept(RECORD_PREFIX + index, login);
+            limitRootTokens();
         }
         lastLoginIndex = index;
+    }
+
+    void chargeTo(StateMemory state) {
+        memory = state;
+        state.track(Use.TOKENS, heapBytes::get);
+    }
+
+    /**
+     * Returns the memory that must be free for a login. Root and a user without a token need none.
+     */
+    public long bytesNeededFor(String user) {
+        return user.equals(AuthStore.ROOT) || !countsByUser.containsKey(user)
+                ? 0
+                : StateCosts.ofToken(user);
+    }
+
+    private void limitRootTokens() {
+        StateMemory state = memory;
+        if (state != null
+                && countsByUser.getOrDefault(AuthStore.ROOT, 0) > ROOT_TOKENS_KEPT
+                && !state.hasRoom(Use.TOKENS, StateCosts.ofToken(AuthStore.ROOT))) {
+            tokensByIndex.entrySet().stream()
+                    .filter(entry -> entry.getValue().user.equals(AuthStore.ROOT))
+                    .min(Comparator.comparingLong(entry -> entry.getValue().lastUsedNanos))
+                    .ifPresent(entry -> drop(entry.getKey(), entry.getValue()));
+        }
+    }
+
+    /** Drops expired tokens, at most once a second. Returns whether it has looked for them. */
+    boolean dropExpired() {
+        long now = clock.getAsLong();
+        if (now - lastExpiryNanos < EXPIRY_INTERVAL_NANOS) {
+            return false;
+        }
+        lastExpiryNanos = now;
+        dropIf(stored -> now - stored.lastUsedNanos > ttlNanos);
+        return true;
     }
 
     private boolean add(Bytes login, long index, long now) {
@@ -175,19 +228,27 @@ public final class AuthTokens {
             return false;
         }
         String token = token(login, index);
-        tokensByIndex.put(
-                indexSuffix(token),
-                new SimpleToken(token, user, account.hash(), now - ageNanos(login)));
+        SimpleToken added = new SimpleToken(token, user, account.hash(), now - ageNanos(login));
+        if (tokensByIndex.put(indexSuffix(token), added) == null) {
+            countsByUser.merge(user, 1, Integer::sum);
+            heapBytes.addAndGet(StateCosts.ofToken(user));
+        }
         return true;
     }
 
     private void dropIf(Predicate<SimpleToken> invalid) {
         tokensByIndex.forEach((index, stored) -> {
             if (invalid.test(stored)) {
-                tokensByIndex.remove(index);
-                records.accept(RECORD_PREFIX + index, null);
+                drop(index, stored);
             }
         });
+    }
+
+    private void drop(String index, SimpleToken stored) {
+        tokensByIndex.remove(index);
+        countsByUser.computeIfPresent(stored.user, (_, count) -> count == 1 ? null : count - 1);
+        heapBytes.addAndGet(-StateCosts.ofToken(stored.user));
+        records.accept(RECORD_PREFIX + index, null);
     }
 
     /**

@@ -9,12 +9,16 @@ import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
+import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.server.memory.StateMemory;
+import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +71,13 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         default void snapshotRestored(long revision) {}
     }
 
+    private volatile Runnable chargeState = () -> {};
+
+    // The sizes that take long to compute, as of the last batch.
+    private AuthStore.State measuredUsers = AuthStore.State.INITIAL;
+    private volatile long usersBytes;
+    private volatile long attributesBytes;
+
     private final WriteBudgets budgets = WriteBudgets.ofBudget();
     private final CompactionProgress compactions = new CompactionProgress();
 
@@ -95,6 +106,33 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.onBatchApplied = onBatchApplied;
         attributes.restore(database.records().getOrDefault(ATTRIBUTES_RECORD, Bytes.EMPTY));
         tokens.keepIn(database);
+        attributesBytes = StateCosts.ofMembers(attributes);
+        measureUsers();
+    }
+
+    /** From now on, charges the state on the heap to {@code memory} after each batch. */
+    public void chargeTo(StateMemory memory, SessionStats sessions) {
+        chargeState = memory::refresh;
+        memory.track(Use.LEASES, () -> StateCosts.ofLeases(database.store()));
+        memory.track(Use.SESSIONS, () -> StateCosts.ofSessions(sessions));
+        memory.track(Use.RESPONSES, sessions::cachedBytes);
+        memory.track(Use.USERS, () -> usersBytes);
+        memory.track(Use.MEMBERS, () -> attributesBytes);
+        tokens.chargeTo(memory);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a state is replaced, never changed
+    private void measureUsers() {
+        AuthStore.State users = database.auth().state();
+        if (users != measuredUsers) {
+            measuredUsers = users;
+            usersBytes = StateCosts.ofUsers(users);
+        }
+    }
+
+    private void storeAttributes() {
+        attributesBytes = StateCosts.ofMembers(attributes);
+        database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
     }
 
     /** Returns the database's position: recovery has opened it, before this object existed. */
@@ -223,7 +261,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private void publish(long index, PublishAttributes update) {
         String before = attributes.name(update.member());
         attributes.publish(update);
-        database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
+        storeAttributes();
         if (!attributes.name(update.member()).equals(before)) {
             listener.memberNamed(index, update.member(), update.name());
         }
@@ -238,6 +276,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     public void applied(long index) {
         database.applied(index);
         budgets.endBatch();
+        measureUsers();
+        chargeState.run();
         onBatchApplied.run();
         listener.batchApplied(index);
     }
@@ -249,6 +289,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public boolean maintain() {
+        if (tokens.dropExpired()) {
+            chargeState.run();
+        }
         Store before = database.store();
         // Read first: the collection below may stop at a pin that moves meanwhile.
         long pinned = revisionPinnedByWatches.getAsLong();
@@ -383,7 +426,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
                 checker.restored();
                 onCheckerWork.run();
                 counters.snapshotLoad().end();
-                database.setRecord(ATTRIBUTES_RECORD, attributes.encode());
+                storeAttributes();
                 tokens.dropInvalidated();
                 snapshotListener.snapshotRestored(database.store().revision());
             }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.StateMemory;
 
 import org.junit.jupiter.api.Test;
 
@@ -120,5 +123,33 @@ final class AuthTokensTest {
         entry[0] = (byte) 0xA3;
         assertThat(AuthTokens.isLoginEntry(Bytes.owned(entry))).isTrue();
         assertThat(isValidAt(0, applyLogin(Bytes.owned(entry)))).isFalse();
+    }
+
+    @Test
+    void rootReplacesItsLeastRecentlyUsedTokenWhenMemoryIsShort() {
+        MemoryAccount account = new MemoryAccount(1 << 10, "", () -> 0);
+        StateMemory memory = new StateMemory(account);
+        tokens.chargeTo(memory);
+        String oldest = applyLogin(tokens.newLoginEntry("root"));
+        minutes = 1;
+        for (int i = 0; i < 2 * AuthTokens.ROOT_TOKENS_KEPT; i++) {
+            String _ = applyLogin(tokens.newLoginEntry("root"));
+        }
+        minutes = 2;
+        assertThat(tokens.bytesNeededFor("root")).isZero();
+        assertThat(isValidAt(2, applyLogin(tokens.newLoginEntry("root")))).isTrue();
+        assertThat(isValidAt(2, oldest)).isFalse();
+        memory.refresh();
+        assertThat(account.usedBytes(MemoryKind.STATE))
+                .isEqualTo(AuthTokens.ROOT_TOKENS_KEPT * StateCosts.ofToken("root"));
+    }
+
+    @Test
+    void tokensExpireWithoutAFurtherLogin() {
+        String _ = applyLogin(tokens.newLoginEntry("ann"));
+        assertThat(tokens.bytesNeededFor("ann")).isPositive();
+        minutes = 6;
+        assertThat(tokens.dropExpired()).isTrue();
+        assertThat(tokens.bytesNeededFor("ann")).isZero();
     }
 }

@@ -1,0 +1,60 @@
+package io.jangada.server.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.session.SessionLimits;
+import io.jangada.server.memory.StateMemory.Growth;
+import io.jangada.server.memory.StateMemory.Use;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.concurrent.Executors;
+
+final class StateMemoryTest {
+    private final MemoryAccount account = new MemoryAccount(100 << 20, "raise it", () -> 0);
+    private final StateMemory state = new StateMemory(account);
+    private final long bytesMax = account.bytesMax(MemoryKind.STATE);
+
+    @Test
+    void countsProposalsInFlight() {
+        // The account keeps the last quarter of a guarantee back.
+        long applied = bytesMax - account.guaranteedBytes(MemoryKind.STATE) / 4 - 100;
+        state.track(Use.LEASES, () -> applied);
+        try (Growth growth = state.tryGrow(Use.LEASES, 100)) {
+            assertThat(growth).isNotNull();
+            assertThat(state.hasRoom(Use.LEASES, 1)).isFalse();
+            assertThat(state.describeExcess()).isNull();
+        }
+        assertThat(account.usedBytes(MemoryKind.STATE)).isEqualTo(applied);
+    }
+
+    @Test
+    void chargesAnExcessAndLeavesTheOtherUsesTheirFloor() {
+        state.track(Use.LEASES, () -> 2 * bytesMax);
+        assertThat(account.usedBytes(MemoryKind.STATE)).isEqualTo(2 * bytesMax);
+        assertThat(state.describeExcess()).contains("memory for " + bytesMax, "raise it");
+        assertThat(state.hasRoom(Use.LEASES, 0)).isTrue();
+        assertThat(state.hasRoom(Use.SESSIONS, 800 << 10)).isTrue();
+        assertThat(state.hasRoom(Use.SESSIONS, 801 << 10)).isFalse();
+    }
+
+    @Test
+    void fullResponseCacheNeedsNoRoom() {
+        state.track(Use.LEASES, () -> bytesMax);
+        state.track(Use.RESPONSES, () -> SessionLimits.CACHE_BYTES_MAX);
+        assertThat(state.hasRoom(Use.RESPONSES, SessionLimits.RESPONSE_BYTES_MAX)).isTrue();
+    }
+
+    @Test
+    void pendingProposalKeepsItsRequestChargedAfterTheCall() {
+        try (var eventLoop = Executors.newSingleThreadScheduledExecutor()) {
+            CallMemory call = new CallMemory(account.newClient(), eventLoop, 0, () -> false);
+            assertThat(call.reserveRequest(1 << 20, _ -> {})).isTrue();
+            Runnable unpin = call.pinRequest();
+            call.close();
+            assertThat(account.usedBytes(MemoryKind.REQUESTS)).isEqualTo(1 << 20);
+            unpin.run();
+            assertThat(account.usedBytes(MemoryKind.REQUESTS)).isZero();
+        }
+    }
+}
