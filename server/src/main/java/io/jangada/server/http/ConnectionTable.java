@@ -133,10 +133,8 @@ public final class ConnectionTable {
         if (tryCharge(entry)) {
             return;
         }
-        if (!entry.served || entry.isInReserve()) {
+        if (fixedGrows || !entry.served || entry.isInReserve()) {
             chargeReserve(entry);
-        } else if (fixedGrows) {
-            evict(entry);
         } else {
             // The bytes have arrived, and tryCharge has bounded the sum of such overdrafts.
             entry.ordinary.forceResize(fixedBytes + bufferBytes);

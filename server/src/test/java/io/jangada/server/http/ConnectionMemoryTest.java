@@ -193,6 +193,17 @@ final class ConnectionMemoryTest {
     }
 
     @Test
+    void longerHeadIsServedWhenMemoryIsFull() {
+        TestConnection client = connect(get("/"));
+        exchanges.getFirst().respond(HttpResponseStatus.OK);
+        var _ = client.received();
+        var _ = fill(MemoryKind.CONNECTIONS);
+        client.send(get("/" + "x".repeat(2000)));
+        assertThat(exchanges).hasSize(2);
+        assertThat(client.isKept()).isTrue();
+    }
+
+    @Test
     void oldestBuffersMakeRoomForNewOnes() {
         List<TestConnection> busy = connect(30, PREFACE + call(1));
         var _ = fill(MemoryKind.CONNECTIONS);
