@@ -63,6 +63,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private long unsentBytes;
     private boolean decoding;
     private boolean awaitsSocket;
+    private boolean lagging;
 
     ConnectionMeter(ClientConnection connection, CallMemory owner) {
         this.connection = connection;
@@ -144,7 +145,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private void measureOutput(ChannelHandlerContext context) {
         ChannelOutboundBuffer output = context.channel().unsafe().outboundBuffer();
         if (output == null || output.isEmpty()) {
-            setUnsentBytes(0);
+            setUnsentBytes(0, 0);
             return;
         }
         long pending = output.totalPendingWriteBytes();
@@ -154,7 +155,8 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         setUnsentBytes(
                 DIRECT_WEIGHT * Math.max(0, pending - ofCalls)
                         + (long) WRITE_BYTES * output.size()
-                        + connection.refusedBytes());
+                        + connection.refusedBytes(),
+                pending);
         if (!awaitsSocket) {
             awaitsSocket = true;
             // An empty write completes when the socket has taken all that is before it.
@@ -171,20 +173,22 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         measureOutput(context);
     }
 
-    private void setUnsentBytes(long bytes) {
-        if (bytes != unsentBytes) {
-            boolean lagged = isClientLagging();
-            unsentBytes = bytes;
-            if (lagged != isClientLagging()) {
-                connection.channel.config().setAutoRead(lagged);
-            }
+    /** What calls have reserved is not charged again, but it stops the reading all the same. */
+    private void setUnsentBytes(long ownBytes, long allBytes) {
+        boolean lagged = lagging;
+        lagging = Math.max(ownBytes, allBytes) > ConnectionLimits.UNSENT_BYTES_MAX;
+        if (lagging != lagged) {
+            connection.channel.config().setAutoRead(!lagging);
+        }
+        if (lagging != lagged || ownBytes != unsentBytes) {
+            unsentBytes = ownBytes;
             charge();
         }
     }
 
     /** Flow control covers neither headers nor acknowledgements, so reading stops instead. */
     boolean isClientLagging() {
-        return unsentBytes > ConnectionLimits.UNSENT_BYTES_MAX;
+        return lagging;
     }
 
     private void charge() {

@@ -264,7 +264,7 @@ final class HttpServerTest {
                         exchange.writeHeaders(
                                 new DefaultHttp2Headers()
                                         .status("200")
-                                        .add("a", "~".repeat(50_000)),
+                                        .add("a", "~".repeat(100_000)),
                                 true);
         TestConnection client = new TestConnection(server);
         send(client, PREFACE);
@@ -324,7 +324,7 @@ final class HttpServerTest {
                 exchange -> {
                     exchange.markShed();
                     exchange.writeHeaders(
-                            new DefaultHttp2Headers().status("200").add("a", "~".repeat(50_000)),
+                            new DefaultHttp2Headers().status("200").add("a", "~".repeat(100_000)),
                             true);
                 };
         TestConnection client = new TestConnection(server);
