@@ -11,5 +11,11 @@ public final class RequestErrors {
     /** The queue is full, or the deadline leaves no more time to wait. Clients match the text. */
     public static final Status NO_MEMORY = EtcdError.TOO_MANY_REQUESTS.exception().getStatus();
 
+    /**
+     * The same for a stream of requests. After any other code, etcd's clients drop its watchers.
+     */
+    public static final Status NO_MEMORY_FOR_STREAM =
+            Status.UNAVAILABLE.withDescription(NO_MEMORY.getDescription());
+
     private RequestErrors() {}
 }

@@ -195,7 +195,10 @@ final class GrpcRequestReader implements RequestBody.Listener {
         call.abort(
                 switch (failure) {
                     case STALLED -> RequestErrors.STALLED;
-                    case QUEUE_FULL -> RequestErrors.NO_MEMORY;
+                    case QUEUE_FULL ->
+                            singleRequest
+                                    ? RequestErrors.NO_MEMORY
+                                    : RequestErrors.NO_MEMORY_FOR_STREAM;
                 });
     }
 

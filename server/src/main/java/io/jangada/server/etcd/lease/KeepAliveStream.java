@@ -14,6 +14,9 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.memory.Reservation;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -55,6 +58,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private int unanswered;
     private final RenewalMemory memory;
 
+    /** Set when the call has ended, since its unanswered renewals still refer to it. */
+    private @Nullable Reservation callMemory;
+
     /** When the leader last gave a result for this stream. */
     private long answeredNanos = System.nanoTime();
 
@@ -80,7 +86,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         this.out.setOnCancelHandler(() -> loop.execute(this::end));
         this.out.disableAutoRequest();
         this.out.setOnReadyHandler(this::resumeReading);
-        call.whenEnded(this::end);
+        call.whenEnded(() -> {
+            callMemory = call.memory().detachCall();
+            end();
+        });
         resumeReading();
         renewals.registerStream(stop);
     }
@@ -160,7 +169,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     /** Releases the renewals that are done, and asks for a request if there is room for one. */
     private void resumeReading() {
         if (ended) {
-            memory.shrinkTo(unanswered);
+            releaseAnswered();
             return;
         }
         if (out.isReady()) {
@@ -228,8 +237,15 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private void end() {
         ended = true;
         inFlight.clear();
-        memory.shrinkTo(unanswered);
+        releaseAnswered();
         renewals.unregisterStream(stop);
+    }
+
+    private void releaseAnswered() {
+        memory.shrinkTo(unanswered);
+        if (unanswered == 0 && callMemory != null) {
+            callMemory.close();
+        }
     }
 
     private void endIfDone() {

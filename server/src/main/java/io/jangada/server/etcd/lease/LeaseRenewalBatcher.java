@@ -59,9 +59,6 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The most pending queries. A request of 13 bytes takes about 100 bytes here. */
-    private static final int PENDING_MAX = 100_000;
-
     /**
      * Sends a request to another member. The callback receives the response, or null on failure.
      */
@@ -96,8 +93,6 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
      * that only if a batch contains no renewal of a live lease, so these get batches of their own.
      */
     private final BatchQueue retriedQueries = new BatchQueue();
-
-    private int pendingCount;
 
     /**
      * @param timeout how long a query is retried
@@ -181,7 +176,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     /**
      * Renews a lease. {@code callback} receives its new remaining seconds, {@link
-     * LeaseExpirer#GONE} or {@link #UNKNOWN}, on any thread.
+     * LeaseExpirer#GONE} or {@link #UNKNOWN}, on any thread. The caller holds the memory of the
+     * query until then, which bounds their number.
      */
     void renew(long id, LongConsumer callback) {
         submit(new LeaseQuery(true, id), callback);
@@ -196,8 +192,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + timeoutNanos;
         boolean accepted =
                 tryExecute(() -> {
-                    if (pendingCount < PENDING_MAX && !closed) {
-                        pendingCount++;
+                    if (!closed) {
                         newQueries.waiting.add(new PendingQuery(query, deadlineNanos, callback));
                         newQueries.sendNextBatch();
                     } else {
@@ -228,8 +223,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         }
     }
 
-    private void finish(PendingQuery pending, long result) {
-        pendingCount--;
+    private static void finish(PendingQuery pending, long result) {
         pending.callback.accept(result);
     }
 

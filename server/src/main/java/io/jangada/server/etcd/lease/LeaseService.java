@@ -29,6 +29,7 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.memory.Reservation;
 
 import java.util.Arrays;
 import java.util.List;
@@ -110,9 +111,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             return;
         }
         Executor loop = call.eventLoop();
+        Reservation callMemory = call.memory().detachCall();
         renewals.timeToLive(
                 request.getID(),
                 seconds -> {
+                    call.whenEnded(callMemory::close);
                     if (seconds == LeaseRenewalBatcher.UNKNOWN) {
                         loop.execute(() -> out.onError(EtcdError.TIMED_OUT.exception()));
                         return;
