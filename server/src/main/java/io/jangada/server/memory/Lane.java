@@ -84,6 +84,22 @@ final class Lane {
         return waiter;
     }
 
+    /** Returns the waiter's replacement, which is ahead of all but smaller ones of its sort. */
+    Waiter expedite(Waiter waiter) {
+        Waiter ahead =
+                new Waiter(
+                        this,
+                        waiter.reservation(),
+                        waiter.bytes(),
+                        waiter.heldBytes(),
+                        Long.MIN_VALUE + waiter.bytes(),
+                        waiter.arrival(),
+                        waiter.onGranted());
+        waiters.remove(waiter);
+        waiters.add(ahead);
+        return ahead;
+    }
+
     /** A client is not charged for a turn that it did not get. */
     void dequeue(Waiter waiter, boolean served) {
         waiters.remove(waiter);

@@ -218,6 +218,18 @@ public final class MemoryAccount {
         granted.forEach(Runnable::run);
     }
 
+    void expedite(Reservation reservation) {
+        List<Runnable> granted;
+        synchronized (this) {
+            Lane.Waiter waiter = reservation.waiter;
+            if (waiter != null) {
+                reservation.waiter = waiter.lane().expedite(waiter);
+            }
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+    }
+
     boolean cancelWait(Reservation reservation) {
         List<Runnable> granted;
         synchronized (this) {

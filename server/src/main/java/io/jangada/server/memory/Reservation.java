@@ -60,6 +60,11 @@ public final class Reservation implements AutoCloseable {
         return client.account().overdraw(this, newBytes);
     }
 
+    /** Moves a wait, if any, to the front of its queue. It is for owners that release soon. */
+    public void expedite() {
+        client.account().expedite(this);
+    }
+
     /** Counts memory that cannot be refused, such as applied state. Others then get less. */
     public void forceResize(long newBytes) {
         client.account().force(this, newBytes, /* close= */ false);

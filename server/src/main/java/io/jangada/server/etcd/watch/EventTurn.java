@@ -20,6 +20,12 @@ final class EventTurn {
     /** A response that is this many times smaller than the turn is another watcher's. */
     private static final int SMALLER_FACTOR = 4;
 
+    /**
+     * After this wait, a client that has read as much as it now wants passes the others. Each of
+     * those may turn out to be stalled, and then takes seconds to give its turn back.
+     */
+    private static final long EXPEDITE_SECONDS = 1;
+
     private final CallContext call;
     private volatile boolean blocked;
     private volatile @Nullable Reservation turn;
@@ -68,8 +74,10 @@ final class EventTurn {
     /**
      * Returns whether the stream is unblocked at once. Otherwise {@code onUnblocked} runs later.
      * Called on the event loop, when the client has read everything.
+     *
+     * @param readBytes what the client has read on this stream
      */
-    synchronized boolean tryUnblock(Runnable onUnblocked) {
+    synchronized boolean tryUnblock(long readBytes, Runnable onUnblocked) {
         if (wantedBytes == 0) {
             blocked = false;
         } else if (!waiting) {
@@ -83,6 +91,10 @@ final class EventTurn {
                     };
             if (next.resizeOrWait(wantedBytes, () -> call.eventLoop().execute(resume))) {
                 onGranted(next);
+            } else if (readBytes >= wantedBytes) {
+                var _ =
+                        call.eventLoop()
+                                .schedule(next::expedite, EXPEDITE_SECONDS, TimeUnit.SECONDS);
             }
         }
         return !blocked;

@@ -73,6 +73,9 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     /** Whether a queued control response has found no room. Owned by the event loop. */
     private boolean overdrawn;
 
+    /** Owned by the event loop. */
+    private long sentBytes;
+
     // Owned by the watch thread.
     private List<Entry> staged = new ArrayList<>();
     private long stagedBytes;
@@ -214,7 +217,9 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
 
     /** Removes the first response, which still counts until it is released. */
     Entry remove() {
-        return entries.remove();
+        Entry first = entries.remove();
+        sentBytes += first.bytes();
+        return first;
     }
 
     int size() {
@@ -253,7 +258,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
      */
     boolean tryResume(boolean ready, Runnable retry) {
         if (turn.isBlocked()) {
-            return ready && entries.isEmpty() && turn.tryUnblock(retry);
+            return ready && entries.isEmpty() && turn.tryUnblock(sentBytes, retry);
         }
         return bufferedBytes.get() < BUFFERED_BYTES_MAX / 2 && largeResponses.get() == 0;
     }

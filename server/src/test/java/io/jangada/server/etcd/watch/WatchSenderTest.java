@@ -233,6 +233,28 @@ final class WatchSenderTest {
     }
 
     @Test
+    void clientThatHasReadPassesThoseThatMayBeStalled() throws Exception {
+        Client reader = new Client(Integer.MAX_VALUE);
+        assertThat(reader.offer(response(400 << 10))).isTrue();
+        List<Reservation> held = fill(MemoryKind.EVENTS);
+        for (int i = 0; i < 20; i++) {
+            assertThat(
+                            memory.newClient()
+                                    .newReservation(MemoryKind.EVENTS)
+                                    .resizeOrWait(290 << 10, () -> {}))
+                    .isFalse();
+        }
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        assertThat(reader.offer(response(300 << 10))).isFalse();
+        assertThat(onLoop(() -> reader.queue.tryResume(true, () -> resumed.complete(true))))
+                .isFalse();
+
+        // Timers of the event loop run in order.
+        var _ = loop.schedule(held.getFirst()::close, 1, TimeUnit.SECONDS);
+        assertThat(await(resumed)).isTrue();
+    }
+
+    @Test
     void largeResponseWaitsForMemory() throws Exception {
         List<Reservation> held = fill(MemoryKind.EVENTS);
         Client client = new Client(Integer.MAX_VALUE);
