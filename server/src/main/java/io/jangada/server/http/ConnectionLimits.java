@@ -6,12 +6,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
-import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameReader;
-import io.netty.handler.codec.http2.Http2FrameWriter;
 
 import jdk.net.ExtendedSocketOptions;
 
@@ -92,18 +88,5 @@ final class ConnectionLimits {
                     }
                 };
         return new DefaultHttp2FrameReader(headers, SMALL_CONTINUATIONS_MAX);
-    }
-
-    /** A client may turn the compression table of responses off, but cannot enlarge it. */
-    static Http2FrameWriter newHttp2Writer() {
-        return new DefaultHttp2FrameWriter(
-                new DefaultHttp2HeadersEncoder() {
-                    @Override
-                    public void maxHeaderTableSize(long bytes) throws Http2Exception {
-                        if (bytes < maxHeaderTableSize()) {
-                            super.maxHeaderTableSize(0);
-                        }
-                    }
-                });
     }
 }

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -102,7 +103,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                                 /* autoRefillConnectionWindow= */ true));
         streams.remote().maxActiveStreams(Math.clamp(settings.streamsMax(), 0, Integer.MAX_VALUE));
         Http2ConnectionEncoder encoder =
-                new DefaultHttp2ConnectionEncoder(streams, ConnectionLimits.newHttp2Writer());
+                new DefaultHttp2ConnectionEncoder(streams, new DefaultHttp2FrameWriter());
         return new Http2Handler(
                 new DefaultHttp2ConnectionDecoder(
                         streams, encoder, ConnectionLimits.newHttp2Reader()),
