@@ -20,13 +20,16 @@ final class LongKeyLimit {
     /** Keys up to this length are always accepted. A file holds a thousand of them or more. */
     static final int SHORT_KEY_BYTES_MAX = 8 << 10;
 
+    /** Longer keys end at a quarter of the limit: a compaction holds many copies of each. */
+    static final int MEDIUM_KEY_BYTES_MAX = 128 << 10;
+
     private static final int MEMORY_DIVISOR = 24;
 
     private final NativeDatabase database;
     private final long bytesMax;
     private long measuredDiskBytes;
     private Map<String, Long> bytesByFile = Map.of();
-    private volatile boolean reached;
+    private volatile long usedBytes;
 
     LongKeyLimit(NativeDatabase database, long memoryBytes) {
         this.database = database;
@@ -50,7 +53,7 @@ final class LongKeyLimit {
                 }
             }
             bytesByFile = live;
-            reached = live.values().stream().mapToLong(Long::longValue).sum() > bytesMax;
+            usedBytes = live.values().stream().mapToLong(Long::longValue).sum();
             measuredDiskBytes = diskBytes;
         } finally {
             database.release();
@@ -70,6 +73,9 @@ final class LongKeyLimit {
     }
 
     int keyBytesMax() {
-        return reached ? SHORT_KEY_BYTES_MAX : Integer.MAX_VALUE;
+        if (usedBytes > bytesMax) {
+            return SHORT_KEY_BYTES_MAX;
+        }
+        return usedBytes > bytesMax / 4 ? MEDIUM_KEY_BYTES_MAX : Integer.MAX_VALUE;
     }
 }

@@ -60,4 +60,11 @@ class LongKeysTest {
 
         assertThat(engine.keyBytesMax()).isEqualTo(Integer.MAX_VALUE);
     }
+
+    @Test
+    void theLongestKeysAreRefusedFirst() {
+        Records.put(engine, "k".repeat(200_000), "v");
+        engine.flush().join();
+        assertThat(engine.keyBytesMax()).isEqualTo(LongKeyLimit.MEDIUM_KEY_BYTES_MAX);
+    }
 }
