@@ -94,13 +94,12 @@ final class LargeRequestIT {
             CLUSTER.awaitServing(member);
             assertStored(member, value);
         }
-        assertLargeRequestsShareAMemoryLimit(0, value);
+        assertStalledUploadBlocksNoWrite(0, value);
         HostileClientsIT.assertAliveWithoutOutOfMemory(CLUSTER);
     }
 
-    /** An unfinished upload takes more than a sixteenth of the heap, until its client is gone. */
-    private void assertLargeRequestsShareAMemoryLimit(int member, ByteString value)
-            throws Exception {
+    /** An unfinished upload holds all memory for uploads, and loses it when others wait. */
+    private void assertStalledUploadBlocksNoWrite(int member, ByteString value) throws Exception {
         URI address = URI.create("http://" + CLUSTER.endpoint(member));
         byte[] base64 = new byte[64 * MIB];
         Arrays.fill(base64, (byte) 'A');
@@ -110,24 +109,10 @@ final class LargeRequestIT {
                             .formatted(address.getAuthority(), 65 * MIB);
             upload.getOutputStream().write(start.getBytes(StandardCharsets.US_ASCII));
             upload.getOutputStream().write(base64);
-            Await.until(
-                    "a large put is rejected",
-                    () -> isRejectedAsBusy(member, value.substring(0, 3 * MIB)));
             String json = "{'key':'aw==','value':'" + "A".repeat(4 * MIB) + "'}";
+            assertThat(client(member).put(KEY, value).header().revision()).isPositive();
             assertThat(new JsonClient(CLUSTER).post(member, "kv/put", json, ""))
-                    .contains("too many requests");
-            assertThat(isRejectedAsBusy(member, value.substring(0, MIB))).isFalse();
-        }
-        Await.until("a large put is accepted", () -> !isRejectedAsBusy(member, value));
-    }
-
-    private boolean isRejectedAsBusy(int member, ByteString value) {
-        try {
-            var _ = client(member).put(KEY, value);
-            return false;
-        } catch (CallException rejected) {
-            assertThat(rejected).hasMessageContaining("too many requests");
-            return true;
+                    .contains("revision");
         }
     }
 
