@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Finds the watchers of a changed key. Single-key watches cost one lookup and prefix watches one
@@ -89,8 +89,10 @@ final class WatcherIndex {
     private final Map<Span, List<Group>> otherRanges = new LinkedHashMap<>();
     private int size;
 
-    /** The number of watched prefixes of each length. */
-    private int[] prefixCounts = new int[0];
+    /**
+     * The number of watched prefixes of each length. Sparse, because a client chooses the lengths.
+     */
+    private final Map<Integer, Integer> prefixCounts = new TreeMap<>();
 
     static WatcherIndex of(List<Watcher> watchers) {
         WatcherIndex index = new WatcherIndex();
@@ -151,19 +153,20 @@ final class WatcherIndex {
             }
             return;
         }
-        if (length >= prefixCounts.length) {
-            prefixCounts = Arrays.copyOf(prefixCounts, length + 1);
+        if (prefixCounts.merge(length, delta, Integer::sum) == 0) {
+            prefixCounts.remove(length);
         }
-        prefixCounts[length] += delta;
     }
 
     /** Adds all groups that receive {@code change} to {@code found}. */
     void find(Version change, List<Group> found) {
         Key key = change.key();
         add(groups.get(Span.of(key)), change, found);
-        int longest = Math.min(key.size(), prefixCounts.length - 1);
-        for (int length = 1; length <= longest; length++) {
-            if (prefixCounts[length] > 0) {
+        for (int length : prefixCounts.keySet()) {
+            if (length > key.size()) {
+                break;
+            }
+            if (length > 0) {
                 add(groups.get(Span.prefix(key.prefix(length))), change, found);
             }
         }

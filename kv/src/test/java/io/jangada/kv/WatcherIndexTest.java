@@ -1,0 +1,38 @@
+package io.jangada.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+
+import org.junit.jupiter.api.Test;
+
+import java.lang.management.ManagementFactory;
+import java.util.List;
+
+final class WatcherIndexTest {
+    private static final class IdleListener implements Watcher.Listener {
+        @Override
+        public boolean events(List<Event> events, long revision) {
+            return true;
+        }
+
+        @Override
+        public void compacted(long compactRevision) {}
+    }
+
+    /**
+     * Recognizing a prefix copies it once. A counter for each length would take four times as much.
+     */
+    @Test
+    void allocatesNoCounterForEachByteOfAPrefix() {
+        Key prefix = Key.of("k".repeat(4 << 20));
+        Watcher watcher = new Watcher(Span.prefix(prefix), 1, new IdleListener());
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        new WatcherIndex().add(watcher);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                .isLessThan(3L * prefix.size());
+    }
+}
