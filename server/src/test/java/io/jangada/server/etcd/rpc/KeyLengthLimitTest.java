@@ -8,6 +8,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,5 +23,18 @@ final class KeyLengthLimitTest {
         assertThat(KeyLengthLimit.check(nested, 4)).asString().contains("keys above 4 bytes");
         assertThat(KeyLengthLimit.check(nested, 5)).isNull();
         assertThat(KeyLengthLimit.check(DeleteRange.of(Span.of(key)), 4)).isNull();
+    }
+
+    @Test
+    void refusesVeryLongKeysOnlyBelowTheDefaultBudget() {
+        Key key = Key.of("k".repeat(KeyLengthLimit.SMALL_BUDGET_KEY_BYTES_MAX));
+        Put tooLong = Put.of(key.successor(), Value.EMPTY);
+
+        assertThat(KeyLengthLimit.checkBudget(Put.of(key, Value.EMPTY), MemoryBudget.BYTES_MIN))
+                .isNull();
+        assertThat(KeyLengthLimit.checkBudget(tooLong, MemoryBudget.BYTES_MIN))
+                .asString()
+                .contains("keys above 131072 bytes need --memory-budget-bytes=536870912");
+        assertThat(KeyLengthLimit.checkBudget(tooLong, MemoryBudget.DEFAULT_BYTES)).isNull();
     }
 }
