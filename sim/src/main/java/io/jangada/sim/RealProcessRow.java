@@ -118,6 +118,31 @@ public enum RealProcessRow {
                             count(counts, "p99 us beside it"),
                             count(counts, "p99 us alone"));
         }
+    },
+    EVERY_ROUTE(
+            32, "large, many, stalled and unread calls on every route, at the smallest budget") {
+        @Override
+        boolean passed(Map<String, Long> counts) {
+            return count(counts, "minutes") >= 3
+                    && count(counts, "MiB resident") <= count(counts, "MiB of the budget");
+        }
+
+        @Override
+        String summary(Map<String, Long> counts) {
+            return "%,d minutes with %,d calls on %,d routes; at most %,d MiB resident with a budget of %,d MiB, %s; a well-behaved client kept its watch and its lease and made %,d puts (%,d attempts were refused), the slowest in %,d ms with its event; all reserved memory was released"
+                    .formatted(
+                            count(counts, "minutes"),
+                            count(counts, "calls"),
+                            count(counts, "routes"),
+                            count(counts, "MiB resident"),
+                            count(counts, "MiB of the budget"),
+                            count(counts, "MiB of the cgroup") > 0
+                                    ? "in a cgroup of that size"
+                                    : "without a cgroup",
+                            count(counts, "puts beside it"),
+                            count(counts, "puts repeated"),
+                            count(counts, "most ms for a put and its event"));
+        }
     };
 
     private static final String ROOT_PROPERTY = "scoreboard.root";

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class ScoreboardTest {
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = REPOSITORY.resolve("docs");
-    private static final int ROWS = 31;
+    private static final int ROWS = 32;
 
     private static ScoreboardPage page() throws IOException {
         return new ScoreboardPage(Files.readString(DOCS.resolve("scoreboard.md")));
