@@ -52,6 +52,11 @@ final class ResponseOutput {
         transfer.advance(bytes);
     }
 
+    /** Call this when everything is sent, but the call lasts until the client closes it. */
+    void releaseResponse() {
+        memory.response().clear();
+    }
+
     private void onWritten(long bytes) {
         unsentBytes -= bytes;
         memory.setUnsentBytes(unsentBytes);

@@ -147,6 +147,7 @@ public final class WebSocket implements RequestSource {
         ChannelFuture _ =
                 sendClose(WebSocketCloseStatus.NORMAL_CLOSURE)
                         .addListener(_ -> {
+                            output.releaseResponse();
                             Future<?> _ =
                                     channel.eventLoop()
                                             .schedule(
