@@ -32,6 +32,7 @@ import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.health.HealthCheckRequest;
 import io.jangada.api.health.HealthCheckResponse;
 import io.jangada.api.health.HealthGrpc;
+import io.jangada.api.health.HealthListRequest;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -285,6 +286,9 @@ final class KvServiceTest {
         HealthCheckRequest all = HealthCheckRequest.getDefaultInstance();
         assertThat(health.check(all).getStatus())
                 .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+        assertThat(health.list(HealthListRequest.getDefaultInstance()).getStatusesMap())
+                .hasSize(1)
+                .containsEntry("", health.check(all));
         assertThat(health.watch(all).next().getStatus())
                 .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
         assertRejected(

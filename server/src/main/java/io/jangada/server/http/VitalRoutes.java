@@ -10,7 +10,8 @@ final class VitalRoutes {
     private static final Pattern TARGETS =
             Pattern.compile(
                     "(/etcdserverpb[.]Lease/LeaseKeepAlive|/v3(beta)?/lease/keepalive"
-                        + "|/grpc[.]health[.]v1[.]Health/Check|/health|/livez|/readyz)([/?].*)?");
+                            + "|/grpc[.]health[.]v1[.]Health/(Check|List)"
+                            + "|/health|/livez|/readyz)([/?].*)?");
 
     private VitalRoutes() {}
 

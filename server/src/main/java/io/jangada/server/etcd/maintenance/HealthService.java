@@ -7,6 +7,8 @@ import io.jangada.api.health.HealthCheckRequest;
 import io.jangada.api.health.HealthCheckResponse;
 import io.jangada.api.health.HealthCheckResponse.ServingStatus;
 import io.jangada.api.health.HealthGrpc;
+import io.jangada.api.health.HealthListRequest;
+import io.jangada.api.health.HealthListResponse;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -63,6 +65,12 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
             return;
         }
         out.onNext(response(status));
+        out.onCompleted();
+    }
+
+    @Override
+    public void list(HealthListRequest request, StreamObserver<HealthListResponse> out) {
+        out.onNext(HealthListResponse.newBuilder().putStatuses("", response(status)).build());
         out.onCompleted();
     }
 

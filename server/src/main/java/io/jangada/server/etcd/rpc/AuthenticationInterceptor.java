@@ -48,6 +48,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                     "etcdserverpb.Maintenance/Status",
                     "etcdserverpb.Watch/Watch",
                     "grpc.health.v1.Health/Check",
+                    "grpc.health.v1.Health/List",
                     "grpc.health.v1.Health/Watch",
                     SessionInterceptor.CHECK);
 
