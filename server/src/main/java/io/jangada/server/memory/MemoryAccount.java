@@ -24,8 +24,8 @@ public final class MemoryAccount {
     /** The last quarter of a small lane's guarantee is for clients that hold no more than this. */
     static final long LIGHT_CLIENT_BYTES_MAX = 64 << 10;
 
-    /** What a burst leaves of the common share for the kinds that last, since they cannot wait. */
-    private static final int SPARED_PARTS = 8;
+    /** See {@link Reservation#tryOverdraw}. */
+    private static final int OVERDRAFT_PARTS = 8;
 
     /** For how long a lane counts as contended after it has refused a reservation. */
     static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -118,7 +118,7 @@ public final class MemoryAccount {
     }
 
     private long commonBytesFor(MemoryKind kind) {
-        return commonBytes - (kind.mode == Mode.LASTING ? 0 : partBytes * SPARED_PARTS);
+        return commonBytes - partBytes * kind.mode.sparedParts;
     }
 
     private long freeBytes(Lane lane) {
@@ -201,7 +201,7 @@ public final class MemoryAccount {
         boolean light = reservation.client.usedBytes[lane.index] - held <= LIGHT_CLIENT_BYTES_MAX;
         long overdrawn = Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind));
         return bytes - held
-                <= freeBytes(lane) + partBytes * SPARED_PARTS / (light ? 1 : 2) - overdrawn;
+                <= freeBytes(lane) + partBytes * OVERDRAFT_PARTS / (light ? 1 : 2) - overdrawn;
     }
 
     void force(Reservation reservation, long bytes, boolean close) {

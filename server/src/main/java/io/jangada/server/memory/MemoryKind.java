@@ -43,13 +43,20 @@ public enum MemoryKind {
 
     enum Mode {
         /** Held for as long as the client likes, so a wait for it might never end. */
-        LASTING,
+        LASTING(0),
 
         /** Soon released, but needed in order to wait, so a lack of it means a full queue. */
-        TRANSIENT,
+        TRANSIENT(4),
 
         /** Soon released, so a call waits for it. */
-        WAITING
+        WAITING(14);
+
+        /** What a burst leaves of the common share for the modes above, which cannot wait. */
+        final int sparedParts;
+
+        Mode(int sparedParts) {
+            this.sparedParts = sparedParts;
+        }
     }
 
     final int guaranteedParts;

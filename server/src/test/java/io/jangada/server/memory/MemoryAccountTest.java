@@ -61,6 +61,9 @@ final class MemoryAccountTest {
     void burstLeavesRoomForWhatCannotWait() {
         fill(RESPONSES, MIB);
         fill(UPLOADS, MIB);
+        fill(MemoryKind.BACKLOG, 64 << 10);
+        assertThat(account.usedBytes(MemoryKind.BACKLOG))
+                .isGreaterThan(account.guaranteedBytes(MemoryKind.BACKLOG));
         assertThat(account.freeBytes(STREAMS)).isGreaterThan(account.guaranteedBytes(STREAMS));
     }
 
