@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** An engine with a damaged table file keeps working, but for the reads of that file. */
 final class DamagedEngineTest {
@@ -140,14 +141,17 @@ final class DamagedEngineTest {
                 values.resolveSibling(Files.readString(values.resolveSibling("CURRENT")).strip());
         byte[] prefix = Files.readAllBytes(manifest);
         provokeCompaction();
-        List<Path> tables = directory.tableFiles();
-        directory.close();
-        assertThat(tables).doesNotContain(values);
+        assertThat(directory.tableFiles()).doesNotContain(values);
+        directory.close(); // Until then, compactions replace files.
         Files.deleteIfExists(values); // RocksDB deletes it in the background.
+        List<Path> tables;
+        try (Stream<Path> files = Files.list(values.getParent())) {
+            tables = files.filter(file -> file.toString().endsWith(".sst")).toList();
+        }
         Files.write(manifest, prefix);
 
         assertThatThrownBy(directory::open).isInstanceOf(EngineException.class);
-        assertThat(tables).allMatch(Files::exists);
+        assertThat(tables).isNotEmpty().allMatch(Files::exists);
     }
 
     @ParameterizedTest
