@@ -15,6 +15,11 @@ public interface BackupStream {
     /** The number of bytes still to come, without the trailing SHA-256. */
     long remainingBytes();
 
+    /** Returns the length of the record that the last blob has ended in, if it is on the heap. */
+    default int currentRecordBytes() {
+        return 0;
+    }
+
     /**
      * Returns the next blob of at most {@link #BLOB_BYTES}. The last blob is the SHA-256 alone, and
      * null follows it.

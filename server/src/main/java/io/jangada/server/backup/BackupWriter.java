@@ -16,13 +16,17 @@ import java.util.zip.CRC32C;
  */
 public final class BackupWriter implements BackupStream {
     private final BackupStream file;
+    private final Parts parts;
 
     /** The caller closes {@code snapshot}, whose size must be the one in {@code header}. */
     public BackupWriter(BackupHeader header, Image snapshot) {
-        this.file =
-                new HashingStream(
-                        new Parts(header, snapshot),
-                        BackupLayout.hashOffset(header.snapshotBytes()));
+        this.parts = new Parts(header, snapshot);
+        this.file = new HashingStream(parts, BackupLayout.hashOffset(header.snapshotBytes()));
+    }
+
+    @Override
+    public int currentRecordBytes() {
+        return parts.piece.capacity();
     }
 
     @Override

@@ -26,6 +26,11 @@ public final class HashingStream implements BackupStream {
     }
 
     @Override
+    public int currentRecordBytes() {
+        return pending.capacity();
+    }
+
+    @Override
     public long remainingBytes() {
         return remainingBytes;
     }

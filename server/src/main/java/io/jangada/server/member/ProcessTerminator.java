@@ -22,7 +22,9 @@ public final class ProcessTerminator implements Stop {
     /** The exit status of a member that was removed from its cluster. */
     public static final int EXIT_REMOVED = 3;
 
-    private static final int RESERVE_BYTES = 4 << 20;
+    /** Just below whole regions of the collector, since the array's header would start another. */
+    private static final int RESERVE_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 32, 2 << 20, 4 << 20) - 64;
 
     private final MethodHandle exit = lookUpExit();
 

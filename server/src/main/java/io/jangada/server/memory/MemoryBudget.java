@@ -27,6 +27,9 @@ public final class MemoryBudget {
     /** What a full collection leaves of an idle member. */
     private static final long MEMBER_BYTES = 14 * MIB;
 
+    /** The account leaves this much of a small heap: its overdrafts do not shrink with the heap. */
+    private static final long UNACCOUNTED_BYTES_MIN = 40 * MIB;
+
     /** Holds the chunks of a snapshot that are in flight. */
     private static final long RAFT_BYTES_MIN = 10 * MIB;
 
@@ -164,9 +167,10 @@ public final class MemoryBudget {
 
     /** Returns the size of one share. All together are {@link #heapBytes}. */
     public long bytesOf(HeapShare share) {
-        long account = heapBytes / 2;
+        long account =
+                Math.clamp(heapBytes - UNACCOUNTED_BYTES_MIN, heapBytes / 8 * 3, heapBytes / 2);
         long member = Math.min(MEMBER_BYTES, heapBytes / 4);
-        long rest = heapBytes - account - member;
+        long rest = heapBytes / 2 - member;
         long raft =
                 Math.clamp(rest / 8 * 3, Math.min(RAFT_BYTES_MIN, rest / 8 * 5), RAFT_BYTES_MAX);
         long storeCache = Math.min((rest - raft) / 5 * 2, lastingHeapBytes() / 8);
@@ -175,7 +179,7 @@ public final class MemoryBudget {
             case MEMBER -> member;
             case RAFT -> raft;
             case STORE_CACHE -> storeCache;
-            case HEADROOM -> rest - raft - storeCache;
+            case HEADROOM -> heapBytes - account - member - raft - storeCache;
         };
     }
 

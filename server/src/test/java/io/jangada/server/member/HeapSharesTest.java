@@ -42,6 +42,10 @@ final class HeapSharesTest {
                         .isEqualTo(budget.heapBytes());
                 assertThat(HeapShare.values()).allMatch(share -> budget.bytesOf(share) > 0);
                 assertThat(budget.bytesOf(HeapShare.HEADROOM))
+                        .isGreaterThan(
+                                RequestCost.of(4_000_000, 0)
+                                        - MemoryAccount.of(budget)
+                                                .guaranteedBytes(MemoryKind.REQUESTS))
                         .isGreaterThan(budget.heapBytes() / 16);
             }
         }

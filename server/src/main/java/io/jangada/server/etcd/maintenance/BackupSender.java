@@ -20,6 +20,9 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.memory.HeapCost;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,9 @@ import java.util.function.Consumer;
 final class BackupSender {
     /** How often a backup that waits for its client checks the memory or disk that it holds. */
     private static final Duration RESOURCE_CHECK_INTERVAL = Duration.ofMillis(100);
+
+    /** The record that is being sent, and the next, which has shown that the page is full. */
+    private static final int RECORDS_HELD = 2;
 
     private final Consumer<Consumer<ImageOutcome>> snapshots;
     private final BackupEncoder encoder;
@@ -110,6 +116,7 @@ final class BackupSender {
      */
     private final class BackupTransfer {
         private final CallContext call;
+        private final Reservation records;
         private final BackupFormat choice;
         private final ServerCallStreamObserver<SnapshotResponse> out;
         private final AtomicInteger wakes = new AtomicInteger();
@@ -146,6 +153,7 @@ final class BackupSender {
                 BackupFormat choice,
                 ServerCallStreamObserver<SnapshotResponse> out) {
             this.call = call;
+            this.records = call.memory().newReservation(MemoryKind.RESPONSES);
             this.choice = choice;
             this.out = out;
             this.stallCheck = repeat(this::checkForStall, limits.stallCheckInterval);
@@ -302,6 +310,7 @@ final class BackupSender {
                 out.onCompleted();
                 return;
             }
+            records.forceResize(RECORDS_HELD * HeapCost.ofArray(source.currentRecordBytes()));
             sentChunks = ++chunks;
             sentBytes += chunk.size();
             out.onNext(

@@ -252,6 +252,19 @@ class BackupSenderTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"ETCD", "JANGADA"})
+    void chargesTheRecordThatItWaitsIn(BackupFormat format) {
+        moveToEngine();
+        FakeCallContext call = new FakeCallContext();
+        FakeClient client = new FakeClient();
+        client.allowed = 2;
+        call.runInContext(() -> backups(LONG).send(format, client));
+        await(() -> client.received == 2);
+        assertThat(call.memory().bytes()).isGreaterThan(100_000);
+        client.cancel();
+    }
+
     /** The store has two megabytes, but only the chunks that the client can take are produced. */
     @Test
     void producesChunksOnlyWhileClientIsReady() {
