@@ -201,10 +201,16 @@ public final class CallMemory {
         }
     }
 
-    /** Call this when the service is done with the request. */
+    /** Call this when the service is done with the request. A pinned request stays charged. */
     public void releaseRequest() {
         if (request != null) {
-            request.clear();
+            clearIfOwned(request);
+        }
+    }
+
+    private synchronized void clearIfOwned(Reservation reservation) {
+        if (reservations.contains(reservation)) {
+            reservation.clear();
         }
     }
 

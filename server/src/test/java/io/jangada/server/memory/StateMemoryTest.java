@@ -51,6 +51,7 @@ final class StateMemoryTest {
             CallMemory call = new CallMemory(account.newClient(), eventLoop, 0, () -> false);
             assertThat(call.reserveRequest(1 << 20, _ -> {})).isTrue();
             Runnable unpin = call.pinRequest();
+            call.releaseRequest(); // as a transport does when its client cancels
             call.close();
             assertThat(account.usedBytes(MemoryKind.REQUESTS)).isEqualTo(1 << 20);
             unpin.run();
