@@ -58,7 +58,7 @@ final class ClientConnection {
             ConnectionTable table) {
         this.table = table;
         this.memory = table.account().newClient();
-        this.stalls = new StallMonitor(channel.eventLoop());
+        this.stalls = new StallMonitor(channel.eventLoop(), memory);
         this.channel = channel;
         this.handler = new Admission(handler);
         this.blockingExecutor = blockingExecutor;

@@ -72,6 +72,7 @@ public final class RequestBody implements RequestSource {
     RequestBody(HttpExchange exchange) {
         this.exchange = exchange;
         this.transfer = exchange.newTransfer(this::onStalled);
+        transfer.markUpload();
     }
 
     @Override
@@ -131,6 +132,7 @@ public final class RequestBody implements RequestSource {
     /** Returns how many of the bytes have to wait. */
     int receive(ByteBuf data) {
         transfer.advance(data.readableBytes());
+        exchange.connection.stalls.advanceUploads(data.readableBytes());
         if (backlog == null) {
             deliver(data);
         }

@@ -1,5 +1,9 @@
 package io.jangada.server.http;
 
+import io.jangada.server.memory.ClientMemory;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
+
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,10 +18,24 @@ import java.util.concurrent.TimeUnit;
 final class StallMonitor {
     private final ScheduledExecutorService eventLoop;
     private final Set<Transfer> running = new LinkedHashSet<>();
+    private final ClientMemory memory;
     private boolean scheduled;
+    private long uploadStepBytes;
+    private long uploadStepSeconds;
 
-    StallMonitor(ScheduledExecutorService eventLoop) {
+    StallMonitor(ScheduledExecutorService eventLoop, ClientMemory memory) {
         this.eventLoop = eventLoop;
+        this.memory = memory;
+    }
+
+    /** Counts bytes of any request's body. */
+    void advanceUploads(int bytes) {
+        uploadStepBytes += bytes;
+    }
+
+    /** Returns whether the connection's uploads, taken as one transfer, make their steps. */
+    boolean hasUploadProgress() {
+        return uploadStepSeconds <= Transfer.STEP_SECONDS_MAX;
     }
 
     void add(Transfer transfer) {
@@ -39,6 +57,12 @@ final class StallMonitor {
     private void check() {
         scheduled = false;
         schedule();
+        if (uploadStepBytes > MemoryAccount.SMALL_BYTES_MAX
+                && uploadStepBytes > memory.usedBytes(MemoryKind.UPLOADS) / Transfer.STEPS) {
+            uploadStepBytes = 0;
+            uploadStepSeconds = 0;
+        }
+        uploadStepSeconds++;
         List.copyOf(running).forEach(Transfer::onSecondPassed);
     }
 }

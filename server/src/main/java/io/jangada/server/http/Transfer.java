@@ -21,6 +21,7 @@ public final class Transfer {
     private final Runnable onStalled;
     private int idleSecondsMax = IDLE_SECONDS_MAX;
     private long stepBytesMax = Long.MAX_VALUE;
+    private boolean upload;
     private boolean running;
     private int idleSeconds;
     private int stepSeconds;
@@ -36,6 +37,16 @@ public final class Transfer {
     void setLimits(int newIdleSecondsMax, long newStepBytesMax) {
         idleSecondsMax = newIdleSecondsMax;
         stepBytesMax = newStepBytesMax;
+    }
+
+    /** See {@link #isBehindOtherUploads}. */
+    void markUpload() {
+        upload = true;
+    }
+
+    /** A client may send the requests of a connection one after another, as gRPC's C core does. */
+    private boolean isBehindOtherUploads() {
+        return upload && stepSeconds <= IDLE_SECONDS_MAX && monitor.hasUploadProgress();
     }
 
     /** Starts or continues to wait for the client. Idempotent. */
@@ -80,7 +91,9 @@ public final class Transfer {
         stepSeconds++;
         boolean stalled =
                 idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax)
-                        || (stepSeconds > STEP_SECONDS_MAX && memory.isContended());
+                        || (stepSeconds > STEP_SECONDS_MAX
+                                && !isBehindOtherUploads()
+                                && memory.isContended());
         if (running && stalled) {
             complete();
             onStalled.run();
