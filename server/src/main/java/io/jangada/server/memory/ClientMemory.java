@@ -10,11 +10,13 @@ public final class ClientMemory {
     // By the index of the lane. Guarded by the account's lock.
     final long[] usedBytes;
     final long[] finishTags;
+    final int[] waiterCounts;
 
     ClientMemory(MemoryAccount account, int lanes) {
         this.account = account;
         this.usedBytes = new long[lanes];
         this.finishTags = new long[lanes];
+        this.waiterCounts = new int[lanes];
     }
 
     public MemoryAccount account() {

@@ -10,8 +10,9 @@ import java.util.TreeSet;
  * The small or the large reservations of one kind, and those that wait to join them. Guarded by the
  * account's lock.
  *
- * <p>The queue is self-clocked fair queueing (Golestani, 1994): clients are served equal numbers of
- * bytes, however many reservations each has waiting.
+ * <p>The queue is fair queueing: clients are served equal numbers of bytes, however many
+ * reservations each has waiting. A turn advances the virtual time only by one waiter's share of its
+ * bytes, so a smaller newcomer does not wait for a whole round.
  */
 final class Lane {
     /**
@@ -42,6 +43,9 @@ final class Lane {
     private long bytesHeldByWaiters;
     private long virtualTime;
     private long arrivals;
+
+    /** The most waiters since the queue was last empty. */
+    private int waitersPeak;
 
     Lane(MemoryKind kind, boolean large, long guaranteedBytes, long nowNanos) {
         this.kind = kind;
@@ -75,7 +79,9 @@ final class Lane {
 
     Waiter enqueue(Reservation reservation, long bytes, Runnable onGranted) {
         long[] tags = reservation.client.finishTags;
-        tags[index] = Math.max(tags[index], virtualTime) + bytes;
+        boolean hasOthers = reservation.client.waiterCounts[index]++ > 0;
+        tags[index] = (hasOthers ? Math.max(tags[index], virtualTime) : virtualTime) + bytes;
+        waitersPeak = waiters.isEmpty() ? 1 : Math.max(waitersPeak, waiters.size() + 1);
         long held = reservation.bytesIn(this);
         Waiter waiter =
                 new Waiter(this, reservation, bytes, held, tags[index], arrivals++, onGranted);
@@ -104,8 +110,11 @@ final class Lane {
     void dequeue(Waiter waiter, boolean served) {
         waiters.remove(waiter);
         bytesHeldByWaiters -= waiter.heldBytes();
+        waiter.reservation().client.waiterCounts[index]--;
         if (served) {
-            virtualTime = Math.max(virtualTime, waiter.finishTag());
+            long startTag = waiter.finishTag() - waiter.bytes();
+            virtualTime =
+                    Math.max(virtualTime + Math.ceilDiv(waiter.bytes(), waitersPeak), startTag);
         } else {
             waiter.reservation().client.finishTags[index] -= waiter.bytes();
         }

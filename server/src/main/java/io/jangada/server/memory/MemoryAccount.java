@@ -139,9 +139,17 @@ public final class MemoryAccount {
 
     private boolean fits(Reservation reservation, Lane lane, long bytes) {
         long held = reservation.bytesIn(lane);
-        long kept = lane.large || isLight(reservation, lane, bytes) ? 0 : lane.guaranteedBytes / 4;
+        long kept = bytesKeptForOthers(reservation, lane, bytes);
         boolean alone = lane.activeBytes() == (reservation.waiter == null ? held : 0);
         return bytes - held <= freeBytes(lane) - kept || (alone && lane.kind.mode == Mode.WAITING);
+    }
+
+    /** A large upload leaves room for a smaller one, because it takes seconds to detect a stall. */
+    private static long bytesKeptForOthers(Reservation reservation, Lane lane, long bytes) {
+        if (lane.large) {
+            return lane.kind == MemoryKind.UPLOADS && bytes / 4 > SMALL_BYTES_MAX ? bytes / 4 : 0;
+        }
+        return isLight(reservation, lane, bytes) ? 0 : lane.guaranteedBytes / 4;
     }
 
     private static boolean isLight(Reservation reservation, Lane lane, long bytes) {

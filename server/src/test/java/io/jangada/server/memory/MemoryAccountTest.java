@@ -94,6 +94,31 @@ final class MemoryAccountTest {
     }
 
     @Test
+    void smallerUploadsPassALongQueueWhoseHoldersStall() {
+        Reservation all = hold(UPLOADS, account.freeBytes(UPLOADS));
+        for (int i = 0; i < 300; i++) {
+            var _ = await(account.newClient(), MIB, "stalled");
+        }
+        all.close();
+        ClientMemory other = account.newClient();
+        for (int i = 0; i < 50; i++) {
+            try (Reservation put = await(other, 100_000, "other")) {
+                assertThat(put.bytes()).isEqualTo(100_000);
+            }
+        }
+    }
+
+    @Test
+    void smallerUploadsOfNewClientsDoNotStarveALargeOne() {
+        var _ = hold(UPLOADS, account.freeBytes(UPLOADS) - MIB);
+        var _ = await(account.newClient(), 2 * MIB, "large");
+        for (int i = 0; i < 100; i++) {
+            await(account.newClient(), MIB / 4, "smaller").close();
+        }
+        assertThat(granted).hasSizeBetween(1, 16);
+    }
+
+    @Test
     void newcomerDoesNotTakeWhatAWaiterIsSavingUpFor() {
         var _ = hold(UPLOADS, account.freeBytes(UPLOADS) - MIB);
         var _ = await(account.newClient(), 2 * MIB, "first");
@@ -113,9 +138,9 @@ final class MemoryAccountTest {
 
     @Test
     void holdersThatAllWantMoreDoNotDeadlock() {
-        long half = account.freeBytes(UPLOADS) / 2;
-        Reservation first = hold(UPLOADS, half);
-        Reservation second = hold(UPLOADS, half);
+        long half = account.freeBytes(RESPONSES) / 2;
+        Reservation first = hold(RESPONSES, half);
+        Reservation second = hold(RESPONSES, half);
         var _ = first.resizeOrWait(half + MIB, () -> granted.add("first"));
         var _ = second.resizeOrWait(half + MIB, () -> granted.add("second"));
         assertThat(granted).containsExactly("first");
