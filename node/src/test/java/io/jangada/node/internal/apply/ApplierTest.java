@@ -87,7 +87,9 @@ class ApplierTest {
         assertThat(applier.lastApplied()).isEqualTo(4);
         assertThat(counter.sum).isZero();
         assertThat(applier.sessions().stats().sessions()).isEqualTo(1);
-        assertThat(applier.snapshotBytes()).isEqualTo(applier.state().sessions().encode().size());
+        assertThat(applier.snapshotBytes())
+                .isEqualTo(
+                        applier.state().sessions().encode().stream().mapToLong(Bytes::size).sum());
     }
 
     @Test
