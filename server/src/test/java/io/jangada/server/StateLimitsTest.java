@@ -39,15 +39,18 @@ final class StateLimitsTest {
 
     @Test
     void reportsTheSharesOfTheHeap() throws Exception {
-        MetricsScrape.await(member, "jangada_memory_heap_share_bytes{share=\"account\"}", 4 << 20);
+        MetricsScrape.await(member, "jangada_memory_heap_share_bytes{share=\"account\"}", 3 << 20);
+        MetricsScrape.await(member, "jangada_memory_account_bytes", 3 << 20);
+        MetricsScrape.await(member, "jangada_memory_max_bytes{kind=\"reserve\"}", 48 << 10);
+        MetricsScrape.await(member, "jangada_memory_waiting_calls{kind=\"uploads\"}", 0);
     }
 
     @Test
     void refusesRolesUntilOneIsDeleted() throws Exception {
         var auth = AuthGrpc.newBlockingStub(member.channel());
-        String name = "r".repeat(200_000);
+        String name = "r".repeat(150_000);
         var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name + 1).build());
-        MetricsScrape.await(member, STATE, bytes -> bytes > 1_600_000);
+        MetricsScrape.await(member, STATE, bytes -> bytes > 1_200_000);
         AuthRoleAddRequest second = AuthRoleAddRequest.newBuilder().setName(name + 2).build();
         assertThat(Rejection.of(() -> auth.roleAdd(second)).status())
                 .startsWith("RESOURCE_EXHAUSTED: etcdserver: too many users, roles");
