@@ -120,8 +120,8 @@ final class MemoryAccountTest {
 
     @Test
     void newcomerDoesNotTakeWhatAWaiterIsSavingUpFor() {
-        var _ = hold(UPLOADS, account.freeBytes(UPLOADS) - MIB);
-        var _ = await(account.newClient(), 2 * MIB, "first");
+        var _ = hold(UPLOADS, account.freeBytes(UPLOADS) - 8 * MIB);
+        var _ = await(account.newClient(), 10 * MIB, "first");
         assertThat(empty(UPLOADS).tryResize(MIB)).isFalse();
     }
 
