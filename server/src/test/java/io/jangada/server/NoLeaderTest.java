@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
@@ -21,6 +22,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,14 +41,11 @@ import java.util.stream.Stream;
 /** How a member responds after it has permanently lost its quorum. */
 @Tag("long")
 final class NoLeaderTest {
-    /** These stay below the 1/16 of the heap beyond which large requests wait for their turn. */
-    private static final int LARGE_PUTS = 56;
+    /** More than a heap of 32 MiB lets be pending, arrive and wait together. */
+    private static final int LARGE_PUTS = 100;
 
-    /** These never wait, and take the pending bytes beyond their limit of 64 MiB. */
-    private static final int SMALL_PUTS = 800;
-
-    private static final int LARGE = 1 << 20;
-    private static final int SMALL = 15 << 10;
+    private static final int LARGE = 300_000;
+    private static final MemoryBudget USUAL = MemoryBudget.current();
 
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
     private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
@@ -58,6 +57,7 @@ final class NoLeaderTest {
 
     @BeforeAll
     static void start() throws Exception {
+        MemoryBudget.of(0, 0, 32 << 20, MemoryBudget.HeapSource.OPTIONS).install();
         List<Integer> ports = FreePorts.free(2);
         member = TestMember.launch(directory, ports, 0);
         try (TestMember _ = TestMember.launch(directory, ports, 1)) {
@@ -70,6 +70,7 @@ final class NoLeaderTest {
 
     @AfterAll
     static void stop() {
+        USUAL.install();
         member.close();
     }
 
@@ -159,13 +160,12 @@ final class NoLeaderTest {
                         """);
     }
 
-    /** Requests beyond the limit are rejected while the earlier ones are still pending. */
+    /** Requests beyond the queue are rejected while the earlier ones are still pending. */
     @Test
-    void rejectsWritesBeyondThePendingLimit() {
+    void rejectsWritesBeyondTheQueue() {
         KVGrpc.KVStub stub = KVGrpc.newStub(member.channel());
         CompletableFuture<Throwable> first = new CompletableFuture<>();
         PutRequest large = PUT.toBuilder().setValue(ByteString.copyFrom(new byte[LARGE])).build();
-        PutRequest small = PUT.toBuilder().setValue(ByteString.copyFrom(new byte[SMALL])).build();
         StreamObserver<PutResponse> out =
                 new StreamObserver<>() {
                     @Override
@@ -181,10 +181,13 @@ final class NoLeaderTest {
                     @Override
                     public void onCompleted() {}
                 };
-        for (int i = 0; i < LARGE_PUTS + SMALL_PUTS; i++) {
-            stub.put(i < LARGE_PUTS ? large : small, out);
+        Status refused;
+        try (Context.CancellableContext puts = Context.current().withCancellation()) {
+            for (int i = 0; i < LARGE_PUTS; i++) {
+                puts.run(() -> stub.put(large, out));
+            }
+            refused = Status.fromThrowable(first.orTimeout(60, TimeUnit.SECONDS).join());
         }
-        Status refused = Status.fromThrowable(first.orTimeout(60, TimeUnit.SECONDS).join());
         assertThat(refused.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(refused.getDescription()).isEqualTo("etcdserver: too many requests");
     }
