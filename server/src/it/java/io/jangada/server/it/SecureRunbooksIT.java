@@ -139,7 +139,8 @@ final class SecureRunbooksIT {
         a.awaitData();
         c.start();
         assertThat(c.program().awaitExit()).isEqualTo(JangadaCommand.HALTED);
-        a.control("member", "readmit", id);
+        // The first refusal has stopped the member, so only one of its peers may have seen it.
+        succeed(withCertificate(a.clientUrl() + "," + b.clientUrl(), "member", "readmit", id));
         c.start();
         c.awaitData();
         assertThat(c.id()).isEqualTo(id);
