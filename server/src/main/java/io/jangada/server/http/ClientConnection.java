@@ -115,7 +115,7 @@ final class ClientConnection {
         return writes;
     }
 
-    /** Closes at once. An HTTP/2 client is told which of its calls it can safely repeat. */
+    /** Closes at once. Over HTTP/2, a GOAWAY shows which calls the client can safely retry. */
     void evict() {
         if (channel.isActive()) {
             channel.pipeline().fireUserEventTriggered(Event.EVICT);

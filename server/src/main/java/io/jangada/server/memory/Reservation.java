@@ -16,7 +16,7 @@ public final class Reservation implements AutoCloseable {
     Lane.@Nullable Waiter waiter;
     boolean closed;
 
-    /** Hears that the call's deadline has ended a wait. Guarded by the owning call's lock. */
+    /** Called when the call's deadline ends a wait. Guarded by the owning call's lock. */
     CallMemory.@Nullable WaitListener deadlineListener;
 
     Reservation(ClientMemory client, Lane lane) {

@@ -143,7 +143,7 @@ final class Http2GuardsTest {
     }
 
     @Test
-    void framesOfAnEarlierWindowAreForgotten() {
+    void framesOfAnEarlierWindowDoNotCount() {
         client.send(data(1, "").repeat(MANY / 2));
         client.passSeconds(ConnectionLimits.FLOOD_WINDOW_SECONDS);
         client.send(data(1, "").repeat(MANY / 2));

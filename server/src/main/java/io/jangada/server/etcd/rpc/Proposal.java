@@ -81,7 +81,7 @@ final class Proposal {
         return call;
     }
 
-    /** Ends the call without effect. The clients that can move on from a full disk are told to. */
+    /** Ends the call without effect. A follower with a full disk redirects etcd's clients. */
     void fail(EtcdError error) {
         boolean tryElsewhere =
                 error == EtcdError.NO_SPACE

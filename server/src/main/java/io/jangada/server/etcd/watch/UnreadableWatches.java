@@ -19,7 +19,7 @@ final class UnreadableWatches {
     /** How long a watch must keep failing. A pause of this length starts the time again. */
     static final long PATIENCE_NANOS = 5_000_000_000L;
 
-    /** Beyond this many, the watch that failed longest ago is forgotten. */
+    /** Beyond this many, the watch that failed longest ago is evicted. */
     private static final int WATCHES_MAX = 4096;
 
     /** Identifies a watch across streams, in constant space. */
