@@ -34,8 +34,8 @@ final class StallMonitor {
     }
 
     /** Returns whether the connection's uploads, taken as one transfer, make their steps. */
-    boolean hasUploadProgress() {
-        return uploadStepSeconds <= Transfer.STEP_SECONDS_MAX;
+    boolean hasUploadProgress(int stepSecondsMax) {
+        return uploadStepSeconds <= stepSecondsMax;
     }
 
     void add(Transfer transfer) {

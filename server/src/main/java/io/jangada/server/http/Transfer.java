@@ -16,6 +16,9 @@ public final class Transfer {
     /** A step is this fraction of that memory, so a trickle cannot keep it either. */
     static final int STEPS = 32;
 
+    /** Ends a stalled upload before a call with etcdctl's timeout of 5 s gives up waiting. */
+    static final int URGENT_STEP_SECONDS_MAX = 2;
+
     private final StallMonitor monitor;
     private final CallMemory memory;
     private final Runnable onStalled;
@@ -46,7 +49,13 @@ public final class Transfer {
 
     /** A client may send the requests of a connection one after another, as gRPC's C core does. */
     private boolean isBehindOtherUploads() {
-        return upload && stepSeconds <= IDLE_SECONDS_MAX && monitor.hasUploadProgress();
+        return upload
+                && stepSeconds <= IDLE_SECONDS_MAX
+                && monitor.hasUploadProgress(stepSecondsMax());
+    }
+
+    private int stepSecondsMax() {
+        return upload && memory.blocksUrgentUpload() ? URGENT_STEP_SECONDS_MAX : STEP_SECONDS_MAX;
     }
 
     /** Starts or continues to wait for the client. Idempotent. */
@@ -91,11 +100,14 @@ public final class Transfer {
         stepSeconds++;
         boolean stalled =
                 idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax)
-                        || (stepSeconds > STEP_SECONDS_MAX
+                        || (stepSeconds > stepSecondsMax()
                                 && !isBehindOtherUploads()
                                 && memory.isContended());
         if (running && stalled) {
             complete();
+            if (upload) {
+                memory.onUploadStalled();
+            }
             onStalled.run();
         }
     }

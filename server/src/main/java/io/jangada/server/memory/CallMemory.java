@@ -23,6 +23,9 @@ public final class CallMemory {
     /** An encoded response is on the heap, and again in the socket's direct buffers. */
     public static final int RESPONSE_COPIES = 2;
 
+    /** An upload is urgent if its deadline lets it wait no longer than this. */
+    private static final long URGENT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(6);
+
     /** Receives the end of a wait on the call's event loop, unless the call has ended. */
     public interface WaitListener {
         /**
@@ -159,8 +162,25 @@ public final class CallMemory {
         }
         if (upload == null) {
             upload = newReservation(MemoryKind.UPLOADS);
+            upload.urgent = isUrgent();
         }
         return resizeOrWait(upload, bytes, listener);
+    }
+
+    private synchronized boolean isUrgent() {
+        return hasDeadline && waitEndNanos - System.nanoTime() <= URGENT_WAIT_NANOS_MAX;
+    }
+
+    /** Returns whether a call with a short timeout waits for the memory of this call's upload. */
+    public boolean blocksUrgentUpload() {
+        return upload != null && client.account().hasUrgentWaiterBehind(upload);
+    }
+
+    /** Call this before a stalled request is dropped, so that new ones pass those that wait. */
+    public void onUploadStalled() {
+        if (upload != null) {
+            client.account().onStalled(upload);
+        }
     }
 
     /** Call this when the request is parsed or dropped. */

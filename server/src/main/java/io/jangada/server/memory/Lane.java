@@ -13,6 +13,10 @@ import java.util.TreeSet;
  * <p>The queue is fair queueing: clients are served equal numbers of bytes, however many
  * reservations each has waiting. A turn advances the virtual time only by one waiter's share of its
  * bytes, so a smaller newcomer does not wait for a whole round.
+ *
+ * <p>Once a holder has stalled, the waiters may be stalled too, which shows only seconds after each
+ * has got its turn. Until the queue is empty, the newest waiters then get every second turn, and
+ * further turns while they hold less than half of the lane (adaptive LIFO).
  */
 final class Lane {
     /**
@@ -37,9 +41,17 @@ final class Lane {
     long usedBytes;
     long contendedUntilNanos;
 
+    /** The part of {@link #usedBytes} that was granted in LIFO turns. */
+    long lifoBytes;
+
     private final NavigableSet<Waiter> waiters =
             new TreeSet<>(
                     Comparator.comparingLong(Waiter::finishTag).thenComparingLong(Waiter::arrival));
+    private final NavigableSet<Waiter> waitersByArrival =
+            new TreeSet<>(Comparator.comparingLong(Waiter::arrival));
+    private boolean lifoEnabled;
+    private boolean lastTurnWasLifo;
+    private int urgentWaiters;
     private long bytesHeldByWaiters;
     private long virtualTime;
     private long arrivals;
@@ -73,8 +85,23 @@ final class Lane {
         return waiters.size();
     }
 
+    boolean hasUrgentWaiter() {
+        return urgentWaiters > 0;
+    }
+
+    void onHolderStalled() {
+        lifoEnabled = !waiters.isEmpty();
+    }
+
+    boolean isLifoTurn() {
+        return lifoEnabled && (!lastTurnWasLifo || lifoBytes < usedBytes / 2);
+    }
+
     @Nullable Waiter next() {
-        return waiters.isEmpty() ? null : waiters.first();
+        if (waiters.isEmpty()) {
+            return null;
+        }
+        return isLifoTurn() ? waitersByArrival.last() : waiters.first();
     }
 
     Waiter enqueue(Reservation reservation, long bytes, Runnable onGranted) {
@@ -85,7 +112,8 @@ final class Lane {
         long held = reservation.bytesIn(this);
         Waiter waiter =
                 new Waiter(this, reservation, bytes, held, tags[index], arrivals++, onGranted);
-        waiters.add(waiter);
+        add(waiter);
+        urgentWaiters += reservation.urgent ? 1 : 0;
         bytesHeldByWaiters += held;
         return waiter;
     }
@@ -101,17 +129,32 @@ final class Lane {
                         Long.MIN_VALUE + waiter.bytes(),
                         waiter.arrival(),
                         waiter.onGranted());
-        waiters.remove(waiter);
-        waiters.add(ahead);
+        remove(waiter);
+        add(ahead);
         return ahead;
     }
 
-    /** A client is not charged for a turn that it did not get. */
-    void dequeue(Waiter waiter, boolean served) {
+    private void add(Waiter waiter) {
+        waiters.add(waiter);
+        waitersByArrival.add(waiter);
+    }
+
+    private void remove(Waiter waiter) {
         waiters.remove(waiter);
+        waitersByArrival.remove(waiter);
+    }
+
+    /** A client is not charged for a fair turn that it did not get. */
+    void dequeue(Waiter waiter, boolean served) {
+        if (served) {
+            lastTurnWasLifo = isLifoTurn();
+        }
+        remove(waiter);
+        lifoEnabled &= !waiters.isEmpty();
+        urgentWaiters -= waiter.reservation().urgent ? 1 : 0;
         bytesHeldByWaiters -= waiter.heldBytes();
         waiter.reservation().client.waiterCounts[index]--;
-        if (served) {
+        if (served && !lastTurnWasLifo) {
             long startTag = waiter.finishTag() - waiter.bytes();
             virtualTime =
                     Math.max(virtualTime + Math.ceilDiv(waiter.bytes(), waitersPeak), startTag);

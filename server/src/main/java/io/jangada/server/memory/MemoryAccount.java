@@ -261,6 +261,17 @@ public final class MemoryAccount {
                 : lacksMemory(own);
     }
 
+    synchronized boolean hasUrgentWaiterBehind(Reservation holder) {
+        return holder.bytes > 0 && holder.lane.hasUrgentWaiter();
+    }
+
+    /** The holder releases its memory next, which serves the waiters in the new order. */
+    synchronized void onStalled(Reservation holder) {
+        if (holder.bytes > 0) {
+            holder.lane.onHolderStalled();
+        }
+    }
+
     private boolean lacksMemory(Lane lane) {
         return lane.waiterCount() > 0 || nanoClock.getAsLong() - lane.contendedUntilNanos < 0;
     }
@@ -275,7 +286,12 @@ public final class MemoryAccount {
     }
 
     private void move(Reservation reservation, long bytes) {
+        move(reservation, bytes, /* lifoTurn= */ false);
+    }
+
+    private void move(Reservation reservation, long bytes, boolean lifoTurn) {
         add(reservation, -reservation.bytes);
+        reservation.grantedInLifoTurn = lifoTurn;
         reservation.lane = laneFor(reservation.lane.kind, bytes);
         reservation.bytes = bytes;
         add(reservation, bytes);
@@ -285,6 +301,7 @@ public final class MemoryAccount {
         Lane lane = reservation.lane;
         borrowedBytes -= lane.borrowedBytes();
         lane.usedBytes += bytes;
+        lane.lifoBytes += reservation.grantedInLifoTurn ? bytes : 0;
         borrowedBytes += lane.borrowedBytes();
         reservation.client.usedBytes[lane.index] += bytes;
     }
@@ -295,8 +312,9 @@ public final class MemoryAccount {
         }
         List<Runnable> granted = new ArrayList<>();
         for (Lane.Waiter next = nextThatFits(); next != null; next = nextThatFits()) {
+            boolean lifoTurn = next.lane().isLifoTurn();
             endWait(next.reservation(), /* served= */ true);
-            move(next.reservation(), next.bytes());
+            move(next.reservation(), next.bytes(), lifoTurn);
             granted.add(next.onGranted());
         }
         return granted;

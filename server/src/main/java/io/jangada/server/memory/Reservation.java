@@ -15,6 +15,10 @@ public final class Reservation implements AutoCloseable {
     volatile long bytes;
     Lane.@Nullable Waiter waiter;
     boolean closed;
+    boolean grantedInLifoTurn;
+
+    /** Whether its call can wait only briefly. Set before the first change of size. */
+    boolean urgent;
 
     /** Called when the call's deadline ends a wait. Guarded by the owning call's lock. */
     CallMemory.@Nullable WaitListener deadlineListener;

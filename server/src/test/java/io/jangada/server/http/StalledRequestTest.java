@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.server.TestHttpServer;
 import io.jangada.server.http.RequestBody.Failure;
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
@@ -105,6 +106,37 @@ final class StalledRequestTest implements RequestBody.Listener {
     void slowButSteadyClientKeepsItsMemoryWhileOthersWait() {
         makeAnotherCallWait();
         sendFor(45, 20_000);
+        assertThat(failures).isEmpty();
+    }
+
+    private CallMemory newWaitingCall(Duration timeout) {
+        // Its own event loop never runs, so the wait does not time out.
+        CallMemory call =
+                new CallMemory(
+                        account.newClient(), new EmbeddedChannel().eventLoop(), 0, () -> false);
+        call.setTimeout(timeout.toNanos());
+        assertThat(call.reserveUpload(account.totalBytes(), _ -> {})).isFalse();
+        return call;
+    }
+
+    @Test
+    void newCallWithAShortTimeoutGetsTheMemoryOfASilentClientInTime() {
+        for (int i = 0; i < 300; i++) {
+            makeAnotherCallWait();
+        }
+        CallMemory call = newWaitingCall(Duration.ofSeconds(5));
+        sendFor(Transfer.URGENT_STEP_SECONDS_MAX, 0);
+        assertThat(failures).isEmpty();
+        sendFor(1, 0);
+        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(call.bytes()).isPositive();
+    }
+
+    @Test
+    void clientKeepsItsFullTimeWhileNoWaitingCallHasAShortTimeout() {
+        var _ = newWaitingCall(Duration.ofHours(1));
+        newWaitingCall(Duration.ofSeconds(5)).close();
+        sendFor(Transfer.STEP_SECONDS_MAX, 0);
         assertThat(failures).isEmpty();
     }
 
