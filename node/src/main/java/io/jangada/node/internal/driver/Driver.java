@@ -684,6 +684,7 @@ public final class Driver<R> implements Part {
                     !journal.full() && areValidCommands(payloads, journal.payloadBytesMax());
             case Message.AppendEntries append -> {
                 lagDetector.observeLeaderCommit(append.leaderCommit());
+                lagDetector.observeTraffic(turnNanos, payloads);
                 yield MembershipChanges.configurationsMatch(append, payloads)
                         && !repairs.takeFromLeader(from, append, payloads);
             }
@@ -838,8 +839,10 @@ public final class Driver<R> implements Part {
                     inbox.lost(to);
                 }
             }
-            case Message.Forward forward ->
-                    forwarder.onForwarded(sender.send(to, forward, payloads));
+            case Message.Forward forward -> {
+                lagDetector.observeTraffic(turnNanos, payloads);
+                forwarder.onForwarded(sender.send(to, forward, payloads));
+            }
             case Message.InstallSnapshot offer -> {
                 Message full = snapshots.toOffer(to, offer, raft, lastTickNanos);
                 if (full != null && readmission.allows(full)) {

@@ -2,12 +2,16 @@ package io.jangada.node.internal.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class LagDetectorTest {
     private final LagDetector lag = new LagDetector(100);
@@ -51,6 +55,65 @@ class LagDetectorTest {
         assertThat(update(100, OTHER, 0, 1)).isFalse();
         assertThat(update(101, OTHER, 0, 1)).isTrue();
         assertThat(update(102, 0)).isFalse();
+    }
+
+    private void receive(long now, int bytes) {
+        Bytes command = Bytes.owned(new byte[bytes]);
+        lag.observeTraffic(now, List.of(new ProposalId(OTHER, 1, 1).wrap(command)));
+    }
+
+    private void beginBurst(long commitIndex) {
+        receive(0, 300 << 10);
+        receive(0, 300 << 10);
+        lag.observeLeaderCommit(commitIndex);
+        assertThat(update(0, 0)).isFalse();
+    }
+
+    @Test
+    void burstMayTakeFiveTimeouts() {
+        beginBurst(40);
+        assertThat(update(250, 1)).isFalse();
+        assertThat(update(499, 1)).isFalse();
+        assertThat(update(500, 2)).isTrue();
+    }
+
+    @Test
+    void stallInBurstIsLagUntilFollowerCatchesUpInTime() {
+        beginBurst(40);
+        assertThat(update(299, 0)).isFalse();
+        assertThat(update(300, 0)).isTrue();
+        assertThat(update(301, 1)).isTrue();
+        lag.observeLeaderCommit(80);
+        assertThat(update(302, 40)).isFalse();
+        assertThat(update(402, 79)).isTrue();
+        assertThat(update(403, 80)).isFalse();
+        lag.observeLeaderCommit(120);
+        assertThat(update(404, 80)).isFalse();
+        assertThat(update(604, 81)).isFalse();
+    }
+
+    @Test
+    void burstDoesNotExcuseLongBacklog() {
+        beginBurst(1025);
+        assertThat(update(100, 1)).isFalse();
+        lag.observeLeaderCommit(1026);
+        assertThat(update(101, 1)).isTrue();
+    }
+
+    @Test
+    void burstDoesNotExcuseTermThatIsNotDurable() {
+        beginBurst(40);
+        assertThat(update(100, OTHER, 1, 1)).isTrue();
+    }
+
+    @Test
+    void pastBurstAndLightTrafficExcuseNothing() {
+        beginBurst(40);
+        receive(400, 300 << 10);
+        receive(500, 300 << 10);
+        lag.observeLeaderCommit(42);
+        assertThat(update(500, 40)).isFalse();
+        assertThat(update(600, 41)).isTrue();
     }
 
     @Test
