@@ -1,5 +1,6 @@
 package io.jangada.server.admission;
 
+import io.jangada.server.memory.CallMemory;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Sheds load: rejects key-value calls before their requests are parsed when more arrive than the
  * member can serve. All other calls, such as health, maintenance and membership, are always
- * admitted.
+ * admitted. Connections with few calls in flight have headroom beyond the limits.
  */
 public final class AdmissionController implements AutoCloseable {
     private static final String KV = "/etcdserverpb.KV/";
@@ -34,10 +35,14 @@ public final class AdmissionController implements AutoCloseable {
     /** Up to this request size, the fixed cost of a call outweighs the cost of its bytes. */
     private static final long SMALL_BYTES = 384;
 
+    /** The most calls beyond the limits; see {@link CallMemory#shareOf}. */
+    static final int HEADROOM_CALLS = 64;
+
     private static final long UPDATE_INTERVAL_MILLIS = 100;
 
     private final BooleanSupplier writesRejected;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger usedHeadroom = new AtomicInteger();
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final LongAdder rejected = new LongAdder();
     private final ConcurrencyLimit limit = new ConcurrencyLimit();
@@ -49,7 +54,10 @@ public final class AdmissionController implements AutoCloseable {
         /** Zero if the call is not counted. */
         private long bytes;
 
-        private Permit(long bytes) {
+        private final boolean inHeadroom;
+
+        private Permit(long bytes, boolean inHeadroom) {
+            this.inHeadroom = inHeadroom;
             this.bytes = bytes;
         }
 
@@ -67,6 +75,9 @@ public final class AdmissionController implements AutoCloseable {
                 inFlight.decrementAndGet();
                 bytesInFlight.addAndGet(-bytes);
                 bytes = 0;
+                if (inHeadroom) {
+                    usedHeadroom.decrementAndGet();
+                }
             }
         }
     }
@@ -97,11 +108,12 @@ public final class AdmissionController implements AutoCloseable {
      *
      * @param method the path of the gRPC method
      */
-    public @Nullable Permit tryAdmit(String method) {
+    public @Nullable Permit tryAdmit(String method, CallMemory call) {
         if (!LIMITED_METHODS.contains(method)) {
-            return new Permit(0);
+            return new Permit(0, /* inHeadroom= */ false);
         }
-        if (shouldReject(method)) {
+        boolean overloaded = isOverloaded(method);
+        if (overloaded && !tryUseHeadroom(call.shareOf(HEADROOM_CALLS))) {
             rejected.increment();
             return null;
         }
@@ -111,10 +123,15 @@ public final class AdmissionController implements AutoCloseable {
         }
         inFlight.incrementAndGet();
         bytesInFlight.addAndGet(SMALL_BYTES);
-        return new Permit(SMALL_BYTES);
+        return new Permit(SMALL_BYTES, overloaded);
     }
 
-    private boolean shouldReject(String method) {
+    private boolean tryUseHeadroom(long level) {
+        return level > 0
+                && usedHeadroom.getAndUpdate(used -> used < level ? used + 1 : used) < level;
+    }
+
+    private boolean isOverloaded(String method) {
         boolean full =
                 inFlight.get() >= currentLimit && bytesInFlight.get() >= SMALL_CALLS * SMALL_BYTES;
         return full || (WRITE_METHODS.contains(method) && writesRejected.getAsBoolean());

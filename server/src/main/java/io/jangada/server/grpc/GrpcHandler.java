@@ -104,7 +104,8 @@ public final class GrpcHandler implements HttpHandler {
                 return;
             }
         }
-        AdmissionController.Permit permit = admission.tryAdmit(exchange.target());
+        AdmissionController.Permit permit =
+                admission.tryAdmit(exchange.target(), exchange.memory());
         if (permit == null) {
             exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and

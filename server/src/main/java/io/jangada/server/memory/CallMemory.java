@@ -57,6 +57,9 @@ public final class CallMemory {
     private long waitEndNanos;
     private volatile boolean closed;
 
+    /** Whether the call counts for its connection's {@link FairShare}. */
+    private volatile boolean inFlight;
+
     // Owned by the event loop.
     private @Nullable Reservation call;
     private long streamBytes;
@@ -99,7 +102,34 @@ public final class CallMemory {
 
     /** Reserves the call itself. Returns false if too many calls are in flight. */
     public boolean tryAdmit() {
+        client.share.beginCall();
+        inFlight = true;
         return tryReserveCall(MemoryKind.CALLS, callBytes);
+    }
+
+    /**
+     * Returns the level up to which this call may fill the headroom of a limit that is reached. It
+     * is 0 if its connection has many calls in flight, or if the call stays open or has ended.
+     */
+    public long shareOf(long headroom) {
+        return inFlight ? client.share.of(headroom) : 0;
+    }
+
+    private synchronized void endFlight() {
+        if (inFlight) {
+            inFlight = false;
+            client.share.endCall(/* admitted= */ call != null);
+        }
+    }
+
+    /** A vital call leaves the headroom to others, because it has the reserve. */
+    private boolean tryResizeWithHeadroom(Reservation reservation, long bytes) {
+        MemoryAccount account = client.account();
+        return reservation.tryResize(bytes)
+                || (reservation.lane.kind.mode == MemoryKind.Mode.TRANSIENT
+                        && !vital.getAsBoolean()
+                        && account.tryGrowIntoHeadroom(
+                                reservation, bytes, shareOf(account.headroomBytes())));
     }
 
     /**
@@ -112,6 +142,7 @@ public final class CallMemory {
         boolean reserved = tryReserveCall(MemoryKind.STREAMS, callBytes + extraBytes);
         if (reserved) {
             streamBytes = callBytes + extraBytes;
+            endFlight();
             releaseRequest();
         }
         return reserved;
@@ -119,7 +150,7 @@ public final class CallMemory {
 
     private boolean tryReserveCall(MemoryKind kind, long bytes) {
         Reservation next = newReservation(kind);
-        if (!next.tryResize(bytes)) {
+        if (!tryResizeWithHeadroom(next, bytes)) {
             return kind != MemoryKind.RESERVE
                     && vital.getAsBoolean()
                     && tryReserveCall(MemoryKind.RESERVE, bytes);
@@ -144,7 +175,7 @@ public final class CallMemory {
             backlog = newReservation(MemoryKind.BACKLOG);
         }
         boolean inStream = streamBytes > 0 && call != null && call.tryResize(streamBytes + needed);
-        boolean reserved = backlog.tryResize(inStream ? 0 : needed);
+        boolean reserved = tryResizeWithHeadroom(backlog, inStream ? 0 : needed);
         if (!reserved && vitalBacklog == null && vital.getAsBoolean()) {
             vitalBacklog = newReservation(MemoryKind.RESERVE);
         }
@@ -288,6 +319,11 @@ public final class CallMemory {
         waitEndNanos = System.nanoTime() + timeoutNanos / 4 * 3;
     }
 
+    /** Returns false once the call has ended, or its {@link #setTimeout timeout} ends its waits. */
+    public synchronized boolean mayWait() {
+        return !closed && (!hasDeadline || System.nanoTime() - waitEndNanos < 0);
+    }
+
     /** Returns true if the size has changed at once. Otherwise {@code listener} is called later. */
     public boolean resizeOrWait(Reservation reservation, long bytes, WaitListener listener) {
         if (reservation.resizeOrWait(bytes, () -> endWait(listener, true))) {
@@ -363,6 +399,7 @@ public final class CallMemory {
     /** Releases everything. Only the call's transport may do so. */
     public synchronized void close() {
         closed = true;
+        endFlight();
         if (waitTimer != null) {
             waitTimer.cancel(false);
         }

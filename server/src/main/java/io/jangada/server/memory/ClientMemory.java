@@ -6,6 +6,7 @@ package io.jangada.server.memory;
  */
 public final class ClientMemory {
     private final MemoryAccount account;
+    final FairShare share = new FairShare();
 
     // By the index of the lane. Guarded by the account's lock.
     final long[] usedBytes;

@@ -27,6 +27,9 @@ public final class MemoryAccount {
     /** See {@link Reservation#tryOverdraw}. */
     private static final int OVERDRAFT_PARTS = 8;
 
+    /** The overdraft for small reservations that cannot wait; see {@link FairShare}. */
+    private static final int HEADROOM_PARTS = 4;
+
     /** For how long a lane counts as contended after it has refused a reservation. */
     static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -38,6 +41,7 @@ public final class MemoryAccount {
 
     // Guarded by this.
     private long borrowedBytes;
+    private long usedHeadroomBytes;
     private int waiterCount;
 
     /**
@@ -212,6 +216,25 @@ public final class MemoryAccount {
                 <= freeBytes(lane) + partBytes * OVERDRAFT_PARTS / (light ? 1 : 2) - overdrawn;
     }
 
+    long headroomBytes() {
+        return partBytes * HEADROOM_PARTS;
+    }
+
+    /** Grows a reservation whose kind is full, if the headroom's use stays within {@code level}. */
+    synchronized boolean tryGrowIntoHeadroom(Reservation reservation, long bytes, long level) {
+        if (reservation.closed) {
+            return true;
+        }
+        long growth = bytes - reservation.bytes;
+        if (bytes > SMALL_BYTES_MAX || usedHeadroomBytes + growth > level) {
+            return false;
+        }
+        move(reservation, bytes);
+        reservation.headroomBytes += growth;
+        usedHeadroomBytes += growth;
+        return true;
+    }
+
     void force(Reservation reservation, long bytes, boolean close) {
         List<Runnable> granted;
         synchronized (this) {
@@ -290,6 +313,9 @@ public final class MemoryAccount {
     }
 
     private void move(Reservation reservation, long bytes, boolean lifoTurn) {
+        long returned = Math.clamp(reservation.bytes - bytes, 0, reservation.headroomBytes);
+        reservation.headroomBytes -= returned;
+        usedHeadroomBytes -= returned;
         add(reservation, -reservation.bytes);
         reservation.grantedInLifoTurn = lifoTurn;
         reservation.lane = laneFor(reservation.lane.kind, bytes);

@@ -15,6 +15,7 @@ public final class Reservation implements AutoCloseable {
     volatile long bytes;
     Lane.@Nullable Waiter waiter;
     boolean closed;
+    long headroomBytes;
     boolean grantedInLifoTurn;
 
     /** Whether its call can wait only briefly. Set before the first change of size. */

@@ -46,18 +46,26 @@ class AdmissionControllerTest {
     private boolean writesRejected;
     private final AdmissionController admission = new AdmissionController(() -> writesRejected);
     private final BlockingQueue<Runnable> admitted = new LinkedBlockingQueue<>();
+    private final List<Runnable> compactions = new ArrayList<>();
     private HttpServer server;
     private ManagedChannel channel;
     private KVGrpc.KVStub kv;
 
     @BeforeEach
-    void start() {
+    void start() throws InterruptedException {
         server = TestHttpServer.start(new DeferredKvService().bindService(), admission);
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", TestHttpServer.port(server))
                         .usePlaintext()
                         .build();
         kv = KVGrpc.newStub(channel);
+        // These calls leave the connection no headroom, but do not count for the limits.
+        for (int i = 0; i < 4; i++) {
+            var _ =
+                    this.<CompactionResponse>call(
+                            out -> kv.compact(CompactionRequest.getDefaultInstance(), out));
+            compactions.add(nextAdmitted());
+        }
     }
 
     @AfterEach
@@ -90,6 +98,17 @@ class AdmissionControllerTest {
         CompletableFuture<String> put = put();
         nextAdmitted().run();
         assertThat(put.join()).isEqualTo("done");
+    }
+
+    @Test
+    void admitsAConnectionWithFewCallsWhileWritesAreRejected() throws Exception {
+        compactions.forEach(Runnable::run);
+        for (int i = 0; i < 2 * AdmissionController.HEADROOM_CALLS; i++) {
+            CompletableFuture<String> put = put(1);
+            nextAdmitted().run();
+            assertThat(put.join()).isEqualTo("done");
+            writesRejected = true;
+        }
     }
 
     @Test

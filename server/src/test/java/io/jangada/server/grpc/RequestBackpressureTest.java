@@ -129,8 +129,12 @@ final class RequestBackpressureTest {
     @ParameterizedTest
     @EnumSource(names = {"BACKLOG", "CALLS"})
     void fullQueueRefusesOnlyTheCall(MemoryKind queue) throws Exception {
+        assertThat(sizeOf(put(1))).isOne(); // A connected channel keeps the order of calls.
         try (var _ = holdAll(MemoryKind.UPLOADS);
                 var _ = holdAll(queue)) {
+            for (int i = 0; i < 4; i++) {
+                var _ = put(LARGE); // These take the connection's share of the headroom.
+            }
             assertThatThrownBy(() -> sizeOf(put(LARGE)))
                     .hasMessageEndingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
         }

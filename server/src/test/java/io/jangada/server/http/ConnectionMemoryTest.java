@@ -137,8 +137,8 @@ final class ConnectionMemoryTest {
         TestConnection client =
                 connect(PREFACE + frame(Http2FrameTypes.SETTINGS, 0, 0, "\0\4" + int32(0)));
         var _ = fill(MemoryKind.CALLS);
-        client.send(call(1));
-        assertThat(client.received()).endsWith(reset(1, Http2Error.REFUSED_STREAM));
+        client.send(call(1) + call(3) + call(5) + call(7) + call(9));
+        assertThat(client.received()).endsWith(reset(9, Http2Error.REFUSED_STREAM));
         assertThat(client.isKept()).isTrue();
     }
 

@@ -32,6 +32,9 @@ final class CallMemoryTest {
     void onlyAVitalCallIsAdmittedWhenAllIsTaken() {
         fill(MemoryKind.STREAMS);
         fill(MemoryKind.CALLS);
+        for (long used = 0; used < account.headroomBytes() / 2; used += CallMemory.CALL_BYTES) {
+            assertThat(newCall(false).tryAdmit()).isTrue();
+        }
         assertThat(newCall(false).tryAdmit()).isFalse();
         CallMemory renewal = newCall(true);
         assertThat(renewal.tryAdmit()).isTrue();

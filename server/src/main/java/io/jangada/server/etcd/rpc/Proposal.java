@@ -10,6 +10,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Status;
+import io.jangada.server.admission.ProposalQueue;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
@@ -33,7 +34,12 @@ final class Proposal {
         void onApplied(long index, Result.Answer result);
     }
 
+    private static final Outcome<Result> BUSY = new Outcome.Refused<>(Reason.BUSY);
+    private static final SessionOutcome<Result> BUSY_IN_SESSION =
+            new SessionOutcome.Failed<>(Reason.BUSY);
+
     private final Replica replica;
+    private final ProposalQueue queue;
     private final StateMemory state;
     private final CallContext call;
     private final StreamObserver<?> out;
@@ -50,11 +56,12 @@ final class Proposal {
 
     Proposal(
             Replica replica,
+            ProposalQueue queue,
             StateMemory state,
             CallContext call,
             StreamObserver<?> out,
             AppliedCallback onSuccess) {
-        this(replica, state, call, out, UnaryOperator.identity(), onSuccess);
+        this(replica, queue, state, call, out, UnaryOperator.identity(), onSuccess);
     }
 
     /**
@@ -62,6 +69,7 @@ final class Proposal {
      */
     Proposal(
             Replica replica,
+            ProposalQueue queue,
             StateMemory state,
             CallContext call,
             StreamObserver<?> out,
@@ -69,6 +77,7 @@ final class Proposal {
             AppliedCallback onSuccess) {
         this.admit = admit;
         this.replica = replica;
+        this.queue = queue;
         this.state = state;
         this.call = call;
         this.out = out;
@@ -122,15 +131,23 @@ final class Proposal {
             return;
         }
         Runnable unpin = pinRequest(entry);
-        CompletableFuture<?> _ =
-                replica.proposeInSession(session.id(), entry, session.identity(caller))
-                        .thenAccept(outcome -> {
-                            growth.close();
-                            record.close();
-                            unpin.run();
-                            SessionOutcome<Result> admitted = admit(outcome);
-                            call.eventLoop().execute(() -> complete(session, admitted));
-                        });
+        Bytes identity = session.identity(caller);
+        queue.submit(
+                call.memory(),
+                call.eventLoop(),
+                report -> {
+                    CompletableFuture<?> _ =
+                            replica.proposeInSession(session.id(), entry, identity)
+                                    .thenAccept(report);
+                },
+                BUSY_IN_SESSION,
+                outcome -> {
+                    growth.close();
+                    record.close();
+                    unpin.run();
+                    SessionOutcome<Result> admitted = admit(outcome);
+                    call.eventLoop().execute(() -> complete(session, admitted));
+                });
     }
 
     void submitWithoutSession(Bytes entry, StateDemand demand) {
@@ -140,8 +157,11 @@ final class Proposal {
             return;
         }
         Runnable unpin = pinRequest(entry);
-        replica.proposeEncoded(
-                entry,
+        queue.submit(
+                call.memory(),
+                call.eventLoop(),
+                report -> replica.proposeEncoded(entry, report),
+                BUSY,
                 outcome -> {
                     growth.close();
                     unpin.run();

@@ -22,6 +22,7 @@ import io.jangada.kv.auth.Guard;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
+import io.jangada.server.admission.ProposalQueue;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
@@ -51,6 +52,7 @@ public final class RequestExecutor {
     private static final int PENDING_READS_MAX = 1 << 16;
 
     private final Replica replica;
+    private final ProposalQueue proposals;
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
     private final Guard guard;
@@ -77,6 +79,7 @@ public final class RequestExecutor {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
+        this.proposals = new ProposalQueue(replica::isBusy, System::nanoTime);
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
         this.guard = guard;
@@ -192,7 +195,13 @@ public final class RequestExecutor {
         Caller caller = AuthenticationInterceptor.caller(call);
         Proposal proposal =
                 new Proposal(
-                        replica, state, call, out, admit, (_, result) -> onSuccess.accept(result));
+                        replica,
+                        proposals,
+                        state,
+                        call,
+                        out,
+                        admit,
+                        (_, result) -> onSuccess.accept(result));
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
             return;
@@ -347,6 +356,7 @@ public final class RequestExecutor {
             CallContext call, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
         return new Proposal(
                 replica,
+                proposals,
                 state,
                 call,
                 out,
@@ -375,7 +385,7 @@ public final class RequestExecutor {
                         out.onError(rejected);
                     }
                 };
-        new Proposal(replica, state, call, out, respond)
+        new Proposal(replica, proposals, state, call, out, respond)
                 .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
     }
 
