@@ -25,7 +25,10 @@ public final class MessageLayout {
         /** Returns the serialized size of {@link #load load(index)}. */
         int bytes(int index);
 
-        /** Called once for each index, in ascending order, by one thread at a time. */
+        /**
+         * Called for each index, in ascending order, by one thread at a time. Only a message that
+         * {@linkplain StreamedMessage#allowReloading allows it} repeats an index.
+         */
         Message load(int index);
     }
 

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
@@ -35,6 +36,12 @@ final class PieceEncoder {
     /** The rest of the current group, which comes before the segments. */
     private @Nullable PieceEncoder group;
 
+    /** Adds the whole current group to an encoder. */
+    private Consumer<PieceEncoder> groupSource = _ -> {};
+
+    private int arraysTakenFromGroup;
+    private boolean groupUnloaded;
+
     private byte[] current = NO_BYTES;
     private int offset;
 
@@ -50,7 +57,8 @@ final class PieceEncoder {
     }
 
     /**
-     * Adds {@code count} groups. In its turn, each adds at least one array to the given encoder.
+     * Adds {@code count} groups. In its turn, each adds at least one array, and no group, to the
+     * given encoder.
      */
     void addGroups(int count, ObjIntConsumer<PieceEncoder> groups) {
         segments.add(new Groups(count, groups));
@@ -67,7 +75,18 @@ final class PieceEncoder {
     }
 
     boolean hasNext() {
-        return offset < current.length || !segments.isEmpty() || (group != null && group.hasNext());
+        return offset < current.length
+                || !segments.isEmpty()
+                || groupUnloaded
+                || (group != null && group.hasNext());
+    }
+
+    /** Drops the rest of the current group, which {@link #next} then produces again. */
+    void unloadGroup() {
+        if (group != null && group.hasNext()) {
+            group = null;
+            groupUnloaded = true;
+        }
     }
 
     /** Returns the next {@code bytes} bytes, or fewer at the end. */
@@ -88,24 +107,43 @@ final class PieceEncoder {
     }
 
     private byte[] nextArray() {
+        if (groupUnloaded) {
+            loadGroup();
+        }
         if (group != null && group.hasNext()) {
+            arraysTakenFromGroup++;
             return group.nextArray();
         }
         Segment segment = segments.element();
-        int index = indexInSegment++;
-        if (indexInSegment == segment.count()) {
-            segments.remove();
-            indexInSegment = 0;
-        }
+        int index = indexInSegment;
+        advance();
         return switch (segment) {
             case ByteArrays each -> each.arrays().apply(index);
             case Groups each -> {
-                if (group == null) {
-                    group = new PieceEncoder();
-                }
-                each.groups().accept(group, index);
-                yield group.nextArray();
+                groupSource = out -> each.groups().accept(out, index);
+                arraysTakenFromGroup = 0;
+                loadGroup();
+                yield nextArray();
             }
         };
+    }
+
+    private void loadGroup() {
+        if (group == null) {
+            group = new PieceEncoder();
+        }
+        groupSource.accept(group);
+        for (int i = 0; i < arraysTakenFromGroup; i++) {
+            group.advance();
+        }
+        groupUnloaded = false;
+    }
+
+    private void advance() {
+        indexInSegment++;
+        if (indexInSegment == segments.element().count()) {
+            segments.remove();
+            indexInSegment = 0;
+        }
     }
 }

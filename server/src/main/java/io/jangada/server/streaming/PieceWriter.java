@@ -25,7 +25,18 @@ public final class PieceWriter {
         CompletionStage<?> write(byte[] piece, boolean first, boolean last);
     }
 
+    /** How often a message that can reload its element checks whether others need the memory. */
+    private static final long CHECK_INTERVAL_MILLIS = 50;
+
+    private enum State {
+        ENCODING,
+        WRITING,
+        RESERVING,
+        FINISHED
+    }
+
     private final StreamedMessage message;
+    private final @Nullable ElementMemory elementMemory;
     private final Function<MessageLayout, PieceEncoder> encoding;
     private final ScheduledExecutorService loop;
     private final Sink sink;
@@ -34,9 +45,14 @@ public final class PieceWriter {
     // Owned by the event loop.
     private Status whenClosed = Status.CANCELLED;
     private @Nullable Future<?> timer;
+    private @Nullable Future<?> checks;
+    private State state = State.ENCODING;
     private boolean wroteAny;
 
-    /** Used by one task at a time, on the message's executor. */
+    /** Whether a check has found the latest write pending. */
+    private boolean clientLags;
+
+    /** Used by the message's executor while it encodes, and otherwise by the event loop. */
     private @Nullable PieceEncoder encoder;
 
     private PieceWriter(
@@ -45,6 +61,7 @@ public final class PieceWriter {
             ScheduledExecutorService loop,
             Sink sink) {
         this.message = message;
+        this.elementMemory = message.elementMemory();
         this.encoding = encoding;
         this.loop = loop;
         this.sink = sink;
@@ -98,12 +115,48 @@ public final class PieceWriter {
                                 deadline.atNanos() - System.nanoTime(),
                                 TimeUnit.NANOSECONDS);
             }
+            if (elementMemory != null) {
+                checks =
+                        loop.scheduleWithFixedDelay(
+                                this::check,
+                                CHECK_INTERVAL_MILLIS,
+                                CHECK_INTERVAL_MILLIS,
+                                TimeUnit.MILLISECONDS);
+            }
             requestPiece();
         });
         return result;
     }
 
+    private void check() {
+        if (state == State.WRITING) {
+            clientLags = true;
+            unloadIfContended();
+        } else if (state == State.RESERVING && message.isClosed()) {
+            finish(whenClosed);
+        }
+    }
+
+    private void unloadIfContended() {
+        if (encoder != null && elementMemory != null && elementMemory.releaseIfContended()) {
+            encoder.unloadGroup();
+        }
+    }
+
+    private void reserveNextPiece() {
+        if (elementMemory == null) {
+            requestPiece();
+        } else {
+            state = State.RESERVING;
+            elementMemory.reserve(() -> loop.execute(this::requestPiece));
+        }
+    }
+
     private void requestPiece() {
+        if (state == State.FINISHED) {
+            return;
+        }
+        state = State.ENCODING;
         if (message.tryBeginPiece()) {
             message.executor().execute(this::encodePiece);
         } else {
@@ -136,6 +189,11 @@ public final class PieceWriter {
     private void write(byte[] piece, boolean last) {
         boolean first = !wroteAny;
         wroteAny = true;
+        state = State.WRITING;
+        if (clientLags) {
+            clientLags = false;
+            unloadIfContended();
+        }
         CompletionStage<?> _ =
                 sink.write(piece, first, last)
                         .whenCompleteAsync(
@@ -145,13 +203,20 @@ public final class PieceWriter {
                                     } else if (last) {
                                         finish(Status.OK);
                                     } else {
-                                        requestPiece();
+                                        reserveNextPiece();
                                     }
                                 },
                                 loop);
     }
 
     private void finish(Status status) {
+        if (state == State.RESERVING && elementMemory != null) {
+            elementMemory.cancelWait();
+        }
+        state = State.FINISHED;
+        if (checks != null) {
+            checks.cancel(false);
+        }
         if (timer != null) {
             timer.cancel(false);
         }

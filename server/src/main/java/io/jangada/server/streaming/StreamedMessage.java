@@ -3,6 +3,7 @@ package io.jangada.server.streaming;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.HeapCost;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class StreamedMessage implements AutoCloseable {
     private final Runnable release;
 
     private volatile @Nullable Deadline deadline;
+    private volatile @Nullable ElementMemory elementMemory;
 
     // Guarded by this.
     private boolean encoding;
@@ -66,6 +68,17 @@ public final class StreamedMessage implements AutoCloseable {
         return 2L * PIECE_BYTES
                 + HeapCost.ofArray(layout.elementBytesMax())
                 + sliceBytes * (json ? 2 : 1);
+    }
+
+    /**
+     * Lets the message drop a large element while it waits for its client, and load it again. When
+     * the message is sent, the response of {@code call} must have reserved {@link #workingBytes},
+     * and only the message may resize it from then on.
+     */
+    public void allowReloading(CallMemory call) {
+        if (ElementMemory.isWorthReleasing(layout)) {
+            elementMemory = new ElementMemory(call, layout);
+        }
     }
 
     /** Sends this message as the next response of a call whose responses have the layout's type. */
@@ -115,6 +128,14 @@ public final class StreamedMessage implements AutoCloseable {
 
     @Nullable Deadline deadline() {
         return deadline;
+    }
+
+    @Nullable ElementMemory elementMemory() {
+        return elementMemory;
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
     }
 
     Status statusOf(Throwable fault) {

@@ -79,9 +79,14 @@ final class KvResponder<T extends Message> {
             }
             // A store in memory has the element already.
             long sharedBytes = onDisk ? 0 : HeapCost.ofArray(layout.elementBytesMax());
-            return new Streamed(
+            StreamedMessage message =
                     new StreamedMessage(
-                            layout, threadsFor(result), StoreReaders::statusOf, release),
+                            layout, threadsFor(result), StoreReaders::statusOf, release);
+            if (onDisk) {
+                message.allowReloading(call.memory());
+            }
+            return new Streamed(
+                    message,
                     heldBytes(result, onDisk)
                             + ResultMemory.scanBytes(result)
                             + StreamedMessage.workingBytes(layout, call.isJson())
