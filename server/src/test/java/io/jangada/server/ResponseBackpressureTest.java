@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
 import io.jangada.api.etcdserverpb.AuthRoleListRequest;
+import io.jangada.api.etcdserverpb.CompactionRequest;
+import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
@@ -17,6 +19,10 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.RequestOp;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
@@ -128,6 +134,53 @@ final class ResponseBackpressureTest {
         for (Future<PutResponse> write : writes) {
             assertThat(write.get().getPrevKv().getValue().size()).isEqualTo(bytes);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {40_000, 80_000})
+    void shortWriteGetsItsLongResultAfterAWaitAndACompaction(int bytes) throws Exception {
+        List<KeyValue> before = new ArrayList<>();
+        for (String key : List.of("p", "d", "r")) {
+            kv.put(SessionCalls.put(key, key.repeat(bytes)));
+            before.add(kv.range(get(key)).getKvs(0));
+        }
+        compactAll();
+        takeMemory();
+        Future<TxnResponse> write =
+                futureKv.txn(
+                        TxnRequest.newBuilder()
+                                .addSuccess(
+                                        RequestOp.newBuilder()
+                                                .setRequestPut(
+                                                        SessionCalls.put("p", "new").toBuilder()
+                                                                .setPrevKv(true)))
+                                .addSuccess(
+                                        RequestOp.newBuilder()
+                                                .setRequestDeleteRange(
+                                                        DeleteRangeRequest.newBuilder()
+                                                                .setKey(SessionCalls.text("d"))
+                                                                .setPrevKv(true)))
+                                .addSuccess(RequestOp.newBuilder().setRequestRange(get("r")))
+                                .build());
+        await(() -> write.isDone() || account.waiterCount(MemoryKind.RESPONSES) > 0);
+        assertThat(account.usedBytes(MemoryKind.RESPONSES) - taken.bytes()).isLessThan(4096);
+        compactAll();
+        taken.clear();
+        TxnResponse response = write.get();
+        assertThat(
+                        List.of(
+                                response.getResponses(0).getResponsePut().getPrevKv(),
+                                response.getResponses(1).getResponseDeleteRange().getPrevKvs(0),
+                                response.getResponses(2).getResponseRange().getKvs(0)))
+                .isEqualTo(before);
+        try (GuardedEngine engine = new GuardedEngine(member)) {
+            engine.awaitNoPins();
+        }
+    }
+
+    private static void compactAll() {
+        long revision = kv.put(SessionCalls.put("tick", "")).getHeader().getRevision();
+        kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.jangada.database.DatabaseResultCodec;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -13,6 +14,8 @@ import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.memory.CallMemory;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * One put, delete or writing transaction, from its proposal to its response. The limits on memory
@@ -30,6 +33,11 @@ final class KvWrite implements RequestExecutor.ResultHandler {
     private final long spareBytes;
 
     private boolean onDisk;
+
+    /** The result if it has found no room, and what its response takes once it is loaded. */
+    private @Nullable UnloadedResult unloaded;
+
+    private long loadedResponseBytes;
 
     KvWrite(KvResponder<?> responder) {
         this.responder = responder;
@@ -50,14 +58,54 @@ final class KvWrite implements RequestExecutor.ResultHandler {
         if (isShort(result)) {
             return result;
         }
-        onDisk = responder.executor.replica().store().isOnDisk();
+        Store store = responder.executor.replica().store();
+        onDisk = store.isOnDisk();
         long bytes = responder.heldBytes(result, onDisk);
-        if (bytes <= Math.max(spareBytes, SHORT_RESULT_BYTES)
-                || memory.response().tryOverdraw(bytes)) {
+        if (isCovered(bytes)) {
+            return result;
+        }
+        // A later compaction may have removed the values that the write has replaced.
+        boolean reloadable =
+                onDisk
+                        && KvResponder.isWhole(result)
+                        && store.compactRevision() < result.revision();
+        if (reloadable && !memory.response().tryResize(bytes)) {
+            return unload(result, store);
+        }
+        if (memory.response().tryOverdraw(bytes)) {
             return result;
         }
         StoredPairs.release(result);
         return DatabaseResultCodec.withoutResponse(result);
+    }
+
+    private boolean isCovered(long resultBytes) {
+        return resultBytes <= Math.max(spareBytes, SHORT_RESULT_BYTES);
+    }
+
+    private Result.Answer unload(Result.Answer result, Store store) {
+        UnloadedResult kept = new UnloadedResult(result, store);
+        long bytes = kept.heapBytes();
+        if (!isCovered(bytes) && !memory.response().tryOverdraw(bytes)) {
+            kept.close();
+            return DatabaseResultCodec.withoutResponse(result);
+        }
+        call.whenEnded(() -> responder.executor.readers().executor().execute(kept::close));
+        unloaded = kept;
+        loadedResponseBytes = responder.wholeBytes(result) + bytes;
+        return kept.outline();
+    }
+
+    private void loadAndSend(UnloadedResult kept) {
+        Result.Answer result;
+        try (kept) {
+            result = kept.load();
+        }
+        if (result == null) {
+            reportWithoutResponse(kept.outline());
+        } else {
+            responder.sendWhole(result);
+        }
     }
 
     private static boolean isShort(Result result) {
@@ -66,7 +114,13 @@ final class KvWrite implements RequestExecutor.ResultHandler {
 
     @Override
     public void handle(Result.Answer result) {
-        if (!KvResponder.isWhole(result)) {
+        UnloadedResult kept = unloaded;
+        if (kept != null) {
+            Runnable load =
+                    () -> StoreReaders.runHere(call, responder.out, () -> loadAndSend(kept));
+            sendWhenReserved(
+                    result, loadedResponseBytes, () -> responder.threadsFor(result).execute(load));
+        } else if (!KvResponder.isWhole(result)) {
             responder.threadsFor(result).execute(() -> stream(result));
         } else if (DatabaseResultCodec.isWithoutResponse(result)) {
             reportWithoutResponse(result);

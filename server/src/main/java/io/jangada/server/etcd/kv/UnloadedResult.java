@@ -1,0 +1,119 @@
+package io.jangada.server.etcd.kv;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.Value;
+import io.jangada.server.etcd.state.ResultMemory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * The result of a write without its long values, which stay pinned in the store while the response
+ * waits for memory. Thread-safe; {@link #load} and {@link #close} may wait for the disk.
+ */
+final class UnloadedResult implements AutoCloseable {
+    /** The heap of a pin. Dropping a shorter value would save nothing. */
+    private static final int PIN_BYTES = 256;
+
+    /** For each pair of the outline that lacks its value, a revision that has it. */
+    private final IdentityHashMap<KeyValue, Pin> pins = new IdentityHashMap<>(1);
+
+    private final Result.Answer outline;
+    private boolean closed;
+
+    /**
+     * @param result has all its pairs on the heap
+     */
+    UnloadedResult(Result.Answer result, Store store) {
+        outline = mapPairs(result, pair -> unload(pair, store));
+    }
+
+    private KeyValue unload(KeyValue pair, Store store) {
+        Pin pin =
+                pair.value().size() > PIN_BYTES
+                        ? store.pin(Math.max(pair.modRevision(), store.compactRevision()))
+                        : null;
+        if (pin == null) {
+            return pair;
+        }
+        KeyValue withoutValue =
+                new KeyValue(
+                        pair.key(),
+                        pair.createRevision(),
+                        pair.modRevision(),
+                        pair.version(),
+                        Value.EMPTY,
+                        pair.lease());
+        pins.put(withoutValue, pin);
+        return withoutValue;
+    }
+
+    /** Returns the result with empty values, which must not reach a client. */
+    Result.Answer outline() {
+        return outline;
+    }
+
+    long heapBytes() {
+        return ResultMemory.heapBytes(outline, /* onDisk= */ true) + (long) PIN_BYTES * pins.size();
+    }
+
+    /** Returns null after {@link #close}, or if a value was compacted before it was pinned. */
+    synchronized Result.@Nullable Answer load() {
+        if (closed) {
+            return null;
+        }
+        IdentityHashMap<KeyValue, KeyValue> loaded = new IdentityHashMap<>();
+        for (Map.Entry<KeyValue, Pin> entry : pins.entrySet()) {
+            KeyValue pair = entry.getKey();
+            List<KeyValue> found = entry.getValue().range(Range.of(Span.of(pair.key()))).kvs();
+            if (found.isEmpty()
+                    || found.getFirst().modRevision() != pair.modRevision()
+                    || found.getFirst().version() != pair.version()) {
+                return null;
+            }
+            loaded.put(pair, found.getFirst());
+        }
+        return mapPairs(outline, pair -> loaded.getOrDefault(pair, pair));
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        pins.values().forEach(Pin::close);
+    }
+
+    private static Result.Answer mapPairs(Result.Answer result, UnaryOperator<KeyValue> mapper) {
+        return switch (result) {
+            case Result.PutResult put ->
+                    put.prev() == null
+                            ? put
+                            : new Result.PutResult(put.revision(), mapper.apply(put.prev()));
+            case Result.DeleteResult delete ->
+                    new Result.DeleteResult(
+                            delete.revision(),
+                            delete.deleted(),
+                            delete.prevs().stream().map(mapper).toList());
+            case Result.RangeResult range ->
+                    new Result.RangeResult(
+                            range.revision(),
+                            range.kvs().stream().map(mapper).toList(),
+                            range.more(),
+                            range.count());
+            case Result.TxnResult txn ->
+                    new Result.TxnResult(
+                            txn.revision(),
+                            txn.succeeded(),
+                            txn.results().stream().map(each -> mapPairs(each, mapper)).toList());
+            case Result.CompactResult _, Result.Done _ -> result;
+        };
+    }
+}
