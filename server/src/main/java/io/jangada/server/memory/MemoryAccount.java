@@ -27,6 +27,9 @@ public final class MemoryAccount {
     /** See {@link Reservation#tryOverdraw}. */
     private static final int OVERDRAFT_PARTS = 8;
 
+    /** Bounds the overdraft of {@link #drainsLane}. */
+    private static final int WAITING_BYTES_PER_ACTIVE_BYTE = 6;
+
     /** The overdraft for small reservations that cannot wait; see {@link FairShare}. */
     private static final int HEADROOM_PARTS = 4;
 
@@ -145,7 +148,19 @@ public final class MemoryAccount {
         long held = reservation.bytesIn(lane);
         long kept = bytesKeptForOthers(reservation, lane, bytes);
         boolean alone = lane.activeBytes() == (reservation.waiter == null ? held : 0);
-        return bytes - held <= freeBytes(lane) - kept || (alone && lane.kind.mode == Mode.WAITING);
+        return bytes - held <= freeBytes(lane) - kept
+                || (alone && lane.kind.mode == Mode.WAITING)
+                || (held > 0 && drainsLane(lane, bytes));
+    }
+
+    /**
+     * Begun responses that wait to grow can fill their lane. One at a time, each at the speed of
+     * its client, they would take very long, so several may overdraw it.
+     */
+    private static boolean drainsLane(Lane lane, long bytes) {
+        long heldByWaiters = lane.usedBytes - lane.activeBytes();
+        return lane.kind == MemoryKind.RESPONSES
+                && lane.activeBytes() + bytes <= heldByWaiters / WAITING_BYTES_PER_ACTIVE_BYTE;
     }
 
     /** A large upload leaves room for a smaller one, because it takes seconds to detect a stall. */

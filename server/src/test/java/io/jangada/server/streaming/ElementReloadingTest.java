@@ -20,9 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A client takes one piece at a time, on a clock that the test advances. */
 final class ElementReloadingTest {
@@ -88,6 +90,19 @@ final class ElementReloadingTest {
         assertThat(newcomer.bytes()).isZero();
         newcomer.close();
         readToEnd(result);
+    }
+
+    @Test
+    void severalBegunResponsesProceedWhenTheyFillTheMemory() {
+        long full = account.freeBytes(MemoryKind.RESPONSES);
+        List<Reservation> begun =
+                Stream.generate(() -> account.newClient().newReservation(MemoryKind.RESPONSES))
+                        .limit(200)
+                        .toList();
+        begun.forEach(each -> each.forceResize(full / begun.size()));
+        begun.forEach(each -> each.resizeOrWait(2 << 20, () -> {}));
+        assertThat(begun.size() - account.waiterCount(MemoryKind.RESPONSES)).isGreaterThan(2);
+        assertThat(account.usedBytes(MemoryKind.RESPONSES)).isLessThan(full + full / 6);
     }
 
     @Test
