@@ -28,7 +28,7 @@ final class LongKeyLimit {
     private final NativeDatabase database;
     private final long bytesMax;
     private long measuredDiskBytes;
-    private Map<String, Long> bytesByFile = Map.of();
+    private volatile Map<String, Long> bytesByFile = Map.of();
     private volatile long usedBytes;
 
     LongKeyLimit(NativeDatabase database, long memoryBytes) {
@@ -70,6 +70,17 @@ final class LongKeyLimit {
         } catch (RocksDBException unreadable) {
             return bytes; // A compaction has deleted the file, or scrubbing will report it.
         }
+    }
+
+    /**
+     * Returns whether the files have more than a few long keys at their ends or in their indexes.
+     */
+    boolean hasManyLongKeys() {
+        return bytesByFile.values().stream()
+                        .mapToLong(Long::longValue)
+                        .filter(bytes -> bytes > 2 * SHORT_KEY_BYTES_MAX)
+                        .sum()
+                > bytesMax / 16;
     }
 
     int keyBytesMax() {

@@ -49,6 +49,7 @@ final class RocksDbEngine implements StorageEngine {
     private final DiskSpace space;
     private final DamageRecord damage;
     private final LongKeyLimit longKeys;
+    private final KeyFileSizer keyFiles;
     private final SmallFileMerger merger;
     private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
@@ -76,6 +77,7 @@ final class RocksDbEngine implements StorageEngine {
         this.space = space;
         this.damage = damage;
         this.longKeys = new LongKeyLimit(database, owner.memoryBytes());
+        this.keyFiles = new KeyFileSizer(database, owner.memoryBytes());
         this.merger = new SmallFileMerger(database, space);
         this.database = database;
         this.owner = owner;
@@ -103,6 +105,9 @@ final class RocksDbEngine implements StorageEngine {
 
     private void updateKeyLimit() {
         longKeys.update(property("rocksdb.live-sst-files-size"));
+        if (longKeys.hasManyLongKeys()) {
+            keyFiles.shrink();
+        }
     }
 
     private void pollError() {
@@ -156,6 +161,7 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public void write(WriteBatch batch) {
         owner.requireWritable();
+        keyFiles.beforeWrite(batch);
         unmeasuredBytes += batch.bytes();
         if (unmeasuredBytes >= MEASURE_INTERVAL_BYTES) {
             unmeasuredBytes = 0;
@@ -213,6 +219,7 @@ final class RocksDbEngine implements StorageEngine {
                         options.setWaitForFlush(true).setAllowWriteStall(true), database.families);
             }
         });
+        keyFiles.onFlushed();
     }
 
     @Override

@@ -31,6 +31,8 @@ final class RocksDbOptions implements AutoCloseable {
     /** Fixed, because a checkpoint may go to a member with an older RocksDB. */
     private static final int TABLE_FORMAT_VERSION = 6;
 
+    static final long KEY_FILE_BYTES = 16L << 20;
+
     private static final int OPEN_FILES_MAX = 256;
     private static final long WRITE_BUFFER_BYTES_MAX = 128L << 20;
 
@@ -116,7 +118,7 @@ final class RocksDbOptions implements AutoCloseable {
             // once.
             format.setIndexBlockRestartInterval(16).setMetadataBlockSize(16 << 10);
             options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.01);
-            options.setMaxBytesForLevelBase(16L << 20).setTargetFileSizeBase(16L << 20);
+            options.setMaxBytesForLevelBase(16L << 20).setTargetFileSizeBase(KEY_FILE_BYTES);
         }
         return options.setTableFormatConfig(format);
     }

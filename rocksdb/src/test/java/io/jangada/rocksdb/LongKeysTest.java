@@ -67,4 +67,37 @@ class LongKeysTest {
         engine.flush().join();
         assertThat(engine.keyBytesMax()).isEqualTo(LongKeyLimit.MEDIUM_KEY_BYTES_MAX);
     }
+
+    @Test
+    void flushesAndCompactionsOfManyLongKeysBuildSmallIndexes() throws RocksDBException {
+        putLongKeys(0, 90);
+        engine.flush().join();
+        assertSmallIndexes();
+
+        engine.reclaimSpace().join();
+        assertSmallIndexes();
+    }
+
+    @Test
+    void compactionOfLongKeysThatArrivedSlowlyBuildsSmallIndexes() throws RocksDBException {
+        for (int first = 0; first < 90; first += 10) {
+            putLongKeys(first, 10);
+            engine.flush().join();
+        }
+        engine.reclaimSpace().join();
+        assertSmallIndexes();
+    }
+
+    private void putLongKeys(int first, int count) {
+        for (int i = first; i < first + count; i++) {
+            Records.put(engine, "k".repeat(30_000) + (i * 7 % 90), "v");
+        }
+    }
+
+    private void assertSmallIndexes() throws RocksDBException {
+        assertThat(engine.tableFiles()).isNotEmpty();
+        for (Path file : engine.tableFiles()) {
+            assertThat(TableVerifier.properties(file).getIndexSize()).isLessThan(2L << 20);
+        }
+    }
 }
