@@ -219,4 +219,19 @@ final class OpenCallsTest {
         assertThat(next(watch).getEvents(0).getKv().getValue()).isEqualTo(LARGE);
         assertThat(next(observer).getKv().getValue()).isEqualTo(LARGE);
     }
+
+    @Test
+    void cancelledWatcherReleasesItsKey() throws Exception {
+        var watch = WatchGrpc.newBlockingV2Stub(member.channel()).watch();
+        watch.write(
+                WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(LARGE))
+                        .build());
+        WatchRequest.Builder cancel = WatchRequest.newBuilder();
+        cancel.getCancelRequestBuilder().setWatchId(next(watch).getWatchId());
+        assertThat(memory.usedBytes(MemoryKind.STREAMS)).isGreaterThan(LARGE.size());
+
+        watch.write(cancel.build());
+        await("the key is released", () -> memory.usedBytes(MemoryKind.STREAMS) < LARGE.size());
+    }
 }

@@ -9,6 +9,7 @@ import io.jangada.server.memory.StateMemory.Use;
 import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 
 final class StateMemoryTest {
     private final MemoryAccount account = new MemoryAccount(100 << 20, "raise it", () -> 0);
@@ -41,7 +42,9 @@ final class StateMemoryTest {
     @Test
     void fullResponseCacheNeedsNoRoom() {
         state.track(Use.LEASES, () -> bytesMax);
-        state.track(Use.RESPONSES, () -> SessionLimits.CACHE_BYTES_MAX);
+        AtomicLong cached = new AtomicLong();
+        state.track(Use.RESPONSES, cached::get);
+        cached.set(SessionLimits.CACHE_BYTES_MAX); // applied, but not charged yet
         assertThat(state.hasRoom(Use.RESPONSES, SessionLimits.RESPONSE_BYTES_MAX)).isTrue();
     }
 
