@@ -80,14 +80,17 @@ public final class NettyPeerSockets implements PeerSockets {
                     EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 
     private final @Nullable PeerEndpoints endpoints;
+    private final @Nullable UnverifiedConnections unverified;
 
     /** Creates sockets for a server that only calls its peers, as it does before it has joined. */
     public NettyPeerSockets() {
         this.endpoints = null;
+        this.unverified = null;
     }
 
     public NettyPeerSockets(PeerEndpoints endpoints) {
         this.endpoints = endpoints;
+        this.unverified = endpoints.newUnverifiedConnections();
     }
 
     @Override
@@ -127,6 +130,9 @@ public final class NettyPeerSockets implements PeerSockets {
                             tls,
                             SERVER_PROTOCOLS));
         }
+        if (unverified != null) {
+            builder.intercept(unverified);
+        }
         PeerConnectionLimiter limiter =
                 new PeerConnectionLimiter(settings.limits().connectionsMax());
         return builder.bossEventLoopGroup(loops)
@@ -158,6 +164,10 @@ public final class NettyPeerSockets implements PeerSockets {
                             : new NioServerDomainSocketChannel();
         }
         var _ = listener.pipeline().addLast(limiter);
+        // The connections of a Unix domain socket have no addresses that tell them apart.
+        if (unverified != null && address.socketPath() == null) {
+            listener.pipeline().addLast(unverified.newInstaller());
+        }
         if (endpoints != null) {
             listener.pipeline().addLast(PeerProtocolDetector.newInstaller(endpoints, tls));
         }

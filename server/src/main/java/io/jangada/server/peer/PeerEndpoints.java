@@ -30,6 +30,11 @@ import java.util.List;
 public final class PeerEndpoints {
     private static final String JSON = "application/json";
 
+    /** Lets six peers open all their connections at once. */
+    static final long UNVERIFIED_BYTES_MIN = 2 << 20;
+
+    private static final int UNVERIFIED_DIVISOR = 16;
+
     private final long clusterId;
     private final MemoryAccount memory;
     private volatile @Nullable MemberView members;
@@ -42,6 +47,12 @@ public final class PeerEndpoints {
     /** Connects the member list, which exists only after the port is open. */
     public void readMembersFrom(MemberView view) {
         members = view;
+    }
+
+    UnverifiedConnections newUnverifiedConnections() {
+        return new UnverifiedConnections(
+                newReservation(),
+                Math.max(UNVERIFIED_BYTES_MIN, memory.totalBytes() / UNVERIFIED_DIVISOR));
     }
 
     Reservation newReservation() {
