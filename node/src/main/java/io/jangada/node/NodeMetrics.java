@@ -66,6 +66,11 @@ public final class NodeMetrics {
         return journal.queuedBytes();
     }
 
+    /** Returns the payload bytes in the log's cache and in the received frames that wait. */
+    public long bufferedBytes() {
+        return journal.recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
+    }
+
     /** Returns the number of snapshots that the member has written since it started. */
     public long snapshotsWritten() {
         return driver.snapshotsWritten();

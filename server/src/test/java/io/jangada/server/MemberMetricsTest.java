@@ -295,6 +295,7 @@ final class MemberMetricsTest {
         assertThat(metrics.value("jangada_log_first_index")).isOne();
         // The first checkpoint follows the rise of the cluster version.
         MetricsScrape.await(member, "jangada_snapshot_index", index -> index > 0);
+        assertThat(metrics.value("jangada_memory_used_bytes{kind=\"raft\"}")).isPositive();
         assertThat(metrics.value("jangada_calls_limit")).isPositive();
         assertThat(metrics.value("jangada_calls_refused_total")).isZero();
         assertThat(metrics.value("jangada_snapshots_damaged_total")).isZero();

@@ -48,7 +48,7 @@ final class SendQueue {
     synchronized OfferResult offer(EncodedFrame encoded) {
         if (!open
                 || frames.size() >= limits.bufferFramesMax()
-                || queuedBytes + encoded.bytes() > limits.bufferBytesMax()) {
+                || (!frames.isEmpty() && queuedBytes + encoded.bytes() > limits.bufferBytesMax())) {
             return OfferResult.DROPPED;
         }
         frames.add(encoded);

@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param batchBytesMax the most bytes of frames in one gRPC message; a larger frame is sent alone
  * @param batchPayloadsMax the most payloads in one gRPC message, and therefore in one frame
  * @param batchFramesMax the most frames in one gRPC message
- * @param bufferBytesMax the most bytes queued for one connection; at least {@code frameBytesMax}
+ * @param bufferBytesMax the most bytes queued for one connection; a larger frame is queued alone
  * @param bufferFramesMax the most frames queued for one connection
  * @param backoffMin the first delay before reconnecting; it doubles with each consecutive failure
  * @param backoffMax the longest delay before reconnecting; at least {@code backoffMin}
@@ -54,12 +54,7 @@ public record TransportLimits(
         requirePositive("batchPayloadsMax", batchPayloadsMax);
         requirePositive("batchBytesMax", batchBytesMax);
         requirePositive("batchFramesMax", batchFramesMax);
-        Check.that(
-                bufferBytesMax >= frameBytesMax,
-                "bufferBytesMax must be at least frameBytesMax ("
-                        + frameBytesMax
-                        + "), was "
-                        + bufferBytesMax);
+        requirePositive("bufferBytesMax", bufferBytesMax);
         requirePositive("bufferFramesMax", bufferFramesMax);
         Check.that(backoffMin.isPositive(), "backoffMin must be positive, was " + backoffMin);
         Check.that(
@@ -99,6 +94,22 @@ public record TransportLimits(
                 backoffRefused,
                 connectTimeout,
                 max);
+    }
+
+    /** Returns a copy with a different {@code bufferBytesMax}. */
+    public TransportLimits withBufferBytes(int max) {
+        return new TransportLimits(
+                frameBytesMax,
+                batchBytesMax,
+                batchPayloadsMax,
+                batchFramesMax,
+                max,
+                bufferFramesMax,
+                backoffMin,
+                backoffMax,
+                backoffRefused,
+                connectTimeout,
+                connectionsMax);
     }
 
     /** The size in bytes of the largest gRPC message. */

@@ -118,4 +118,13 @@ class SendQueueTest {
         assertThat(offer(TestTransport.LIMITS.batchBytesMax()))
                 .isEqualTo(SendQueue.OfferResult.NEEDS_DRAIN);
     }
+
+    @Test
+    void queuesAFrameAboveTheLimitAlone() {
+        SendQueue small = new SendQueue(TestTransport.LIMITS.withBufferBytes(100));
+        EncodedFrame frame = EncodedFrame.of(TestTransport.append(1, 200));
+        small.open();
+        assertThat(small.offer(frame)).isEqualTo(SendQueue.OfferResult.QUEUED);
+        assertThat(small.offer(frame)).isEqualTo(SendQueue.OfferResult.DROPPED);
+    }
 }

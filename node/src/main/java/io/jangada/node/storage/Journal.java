@@ -17,8 +17,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Only the Raft thread may call {@link #append}, {@link #reset}, {@link #compact}, {@link
  * #save}, {@link #cached} and {@link #fetch}. Each {@link Lane} is driven by one thread. Any thread
- * may call the methods that report sizes and times, except {@link #recentBytes}, which reads state
- * of the Raft thread.
+ * may call the methods that report sizes and times.
  *
  * <p>The journal is fail-stop. After the first failed write or fsync, or a read of damage that the
  * listener does not repair, it calls {@link Listener#failed} once and neither writes nor reports

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Caches the newest payloads in memory: all that are not yet durable, and older ones up to a byte
@@ -28,7 +29,9 @@ final class WalEntryCache {
     private long[] writes = new long[1024];
     private long first;
     private long last;
-    private long bytes;
+
+    /** Any thread may read it. */
+    private final AtomicLong bytes = new AtomicLong();
 
     WalEntryCache(long bytesMax, long last) {
         this.bytesMax = bytesMax;
@@ -43,7 +46,7 @@ final class WalEntryCache {
 
     /** The total size of the cached payloads. */
     long bytes() {
-        return bytes;
+        return bytes.getOpaque();
     }
 
     /** Adds entries, replacing any cached ones from their first index on. */
@@ -56,7 +59,7 @@ final class WalEntryCache {
             }
             payloads[slot(last)] = payload;
             writes[slot(last)] = write;
-            bytes += payload.size();
+            bytes.setOpaque(bytes() + payload.size());
         }
         evict(persistedWrite);
     }
@@ -67,7 +70,7 @@ final class WalEntryCache {
         writes = new long[1024];
         first = index + 1;
         last = index;
-        bytes = 0;
+        bytes.setOpaque(0);
     }
 
     private void truncateFrom(long index) {
@@ -82,7 +85,7 @@ final class WalEntryCache {
     }
 
     private void evict(long persistedWrite) {
-        while ((bytes > bytesMax || last - first >= entriesMax)
+        while ((bytes() > bytesMax || last - first >= entriesMax)
                 && first <= last
                 && writes[slot(first)] <= persistedWrite) {
             drop(first);
@@ -91,7 +94,7 @@ final class WalEntryCache {
     }
 
     private void drop(long index) {
-        bytes -= payloads[slot(index)].size();
+        bytes.setOpaque(bytes() - payloads[slot(index)].size());
         payloads[slot(index)] = Payload.NO_OP;
     }
 

@@ -238,12 +238,22 @@ public record DataDirectory(
     }
 
     private static boolean hasOtherVoters(ClusterBootstrap bootstrap, Opening.Recovered storage) {
-        SortedMap<Long, Members> logged = storage.log().configurations();
-        Members latest = logged.isEmpty() ? snapshotMembers(storage) : logged.get(logged.lastKey());
+        Members latest = latestMembers(storage);
         if (latest == null) { // Recovery accepts a lost snapshot only if it knows of peers.
             return storage.isLost() || !bootstrap.isOnlyMember();
         }
         return latest.voters().stream().anyMatch(voter -> !voter.equals(bootstrap.memberId()));
+    }
+
+    /** Returns the number of members, learners included, at the time of the start. */
+    public int memberCount() {
+        Members latest = latestMembers(storage);
+        return latest == null ? bootstrap.knownMembers().size() : latest.all().size();
+    }
+
+    private static @Nullable Members latestMembers(Opening.Recovered storage) {
+        SortedMap<Long, Members> logged = storage.log().configurations();
+        return logged.isEmpty() ? snapshotMembers(storage) : logged.get(logged.lastKey());
     }
 
     private static @Nullable Members snapshotMembers(Opening.Recovered storage) {

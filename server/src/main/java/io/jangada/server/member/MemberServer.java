@@ -190,7 +190,7 @@ public final class MemberServer implements AutoCloseable {
                 new PeerEndpoints(data.storage().identity().clusterId(), memory);
         GrpcTransport transport = PeerTransports.create(config, data, peerEndpoints);
         transport.markAddedAt(data.addedAtIndex());
-        io.jangada.node.Config nodeConfig = nodeConfig(config, data.bootstrap(), attributes);
+        io.jangada.node.Config nodeConfig = nodeConfig(config, data, attributes);
         WatchDispatcher watchDispatcher =
                 new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
         AuthTokens tokens =
@@ -396,12 +396,13 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static io.jangada.node.Config nodeConfig(
-            ServerConfig config, ClusterBootstrap bootstrap, MemberAttributes attributes) {
+            ServerConfig config, DataDirectory data, MemberAttributes attributes) {
+        ClusterBootstrap bootstrap = data.bootstrap();
         Settings core = Settings.of(config.heartbeatMillis(), config.electionMillis());
         io.jangada.node.Config defaults =
                 io.jangada.node.Config.of(
                         bootstrap.memberId(), bootstrap.initialConfiguration(), core);
-        return NodeLimits.fit(defaults, MemoryBudget.current())
+        return NodeLimits.fit(defaults, MemoryBudget.current(), data.memberCount())
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);
@@ -510,7 +511,12 @@ public final class MemberServer implements AutoCloseable {
                                 peers::write,
                                 store::write,
                                 new CertificateMetrics(config.security())::write,
-                                new MemoryMetrics(memory)::write,
+                                new MemoryMetrics(
+                                                memory,
+                                                () ->
+                                                        replica.nodeMetrics().bufferedBytes()
+                                                                + peers.queuedBytes())
+                                        ::write,
                                 services.callCounter()::write));
         return new ClientSide(
                 services,

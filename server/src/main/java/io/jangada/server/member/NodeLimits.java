@@ -4,8 +4,9 @@ import io.jangada.node.Config;
 import io.jangada.raft.Settings;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.RaftShare;
+import io.jangada.transport.TransportLimits;
 
-/** Fits the node's queues into the {@link RaftShare}. */
+/** Fits the queues of the node and its transport into the {@link RaftShare}. */
 final class NodeLimits {
     /**
      * The senders' windows bound the received frames, and dropping one costs a timeout. The limit
@@ -19,13 +20,13 @@ final class NodeLimits {
     private NodeLimits() {}
 
     /** Call {@link Config#withCommandBytesMax} afterwards, which makes room for two commands. */
-    static Config fit(Config defaults, MemoryBudget budget) {
+    static Config fit(Config defaults, MemoryBudget budget, int members) {
         RaftShare share = budget.raftShare();
         return new Config(
                 defaults.self(),
                 defaults.members(),
                 defaults.group(),
-                fit(defaults.core(), budget),
+                fit(defaults.core(), budget, members),
                 defaults.proposalsMax(),
                 budget.accountBytes() / ACCOUNT_BYTES_PER_PENDING_BYTE,
                 defaults.readsMax(),
@@ -41,16 +42,21 @@ final class NodeLimits {
     }
 
     /** Uncommitted entries take no memory once they are on disk. */
-    private static Settings fit(Settings defaults, MemoryBudget budget) {
+    private static Settings fit(Settings defaults, MemoryBudget budget, int members) {
         return new Settings(
                 defaults.electionTimeoutMin(),
                 defaults.heartbeat(),
                 defaults.appendBytesMax(),
                 defaults.appendEntriesMax(),
                 defaults.windowMessagesMax(),
-                Math.min(defaults.windowBytesMax(), budget.raftShare().windowBytes()),
+                Math.min(defaults.windowBytesMax(), budget.raftShare().windowBytes(members)),
                 Math.max(defaults.uncommittedBytesMax(), budget.accountBytes() / 2),
                 defaults.readsMax(),
                 defaults.heldMessagesMax());
+    }
+
+    static TransportLimits fit(TransportLimits defaults, MemoryBudget budget) {
+        return defaults.withBufferBytes(
+                (int) Math.min(defaults.bufferBytesMax(), budget.raftShare().sendQueueBytes()));
     }
 }

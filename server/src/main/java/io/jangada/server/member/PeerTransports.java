@@ -7,6 +7,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.ServerTlsConfigurer;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.transport.Address;
@@ -46,8 +47,9 @@ final class PeerTransports {
                                 data.storage().identity().incarnation(),
                                 data.storage().identity().initialCluster(),
                                 config.security().peers(),
-                                TransportLimits.DEFAULT.withConnections(
-                                        FileDescriptorBudget.peerConnectionsMax())),
+                                NodeLimits.fit(TransportLimits.DEFAULT, MemoryBudget.current())
+                                        .withConnections(
+                                                FileDescriptorBudget.peerConnectionsMax())),
                         data.peers(),
                         data.bootGuard(),
                         () -> new NettyPeerSockets(endpoints));

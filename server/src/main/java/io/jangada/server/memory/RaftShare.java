@@ -11,6 +11,9 @@ package io.jangada.server.memory;
 public record RaftShare(long heapBytes) {
     static final int HEAP_BYTES_PER_PAYLOAD_BYTE = 2;
 
+    /** Holds the four snapshot chunks that a peer requests at a time, with their headers. */
+    private static final long SEND_QUEUE_BYTES_MIN = 5 << 20;
+
     /** Entries that are received or proposed, and not yet on disk. */
     public long unwrittenBytes() {
         return eighths(5);
@@ -21,9 +24,17 @@ public record RaftShare(long heapBytes) {
         return unwrittenBytes();
     }
 
-    /** Entries in flight to one follower. Only those read from disk take memory of their own. */
-    public long windowBytes() {
-        return eighths(2);
+    /**
+     * Entries in flight to one follower. They take memory of their own only for followers that are
+     * behind the cache, and the cluster commits without at most half of its members.
+     */
+    public long windowBytes(int members) {
+        return eighths(2) / Math.max(1, members / 2);
+    }
+
+    /** Frames that wait for one connection. Only retransmissions to a stalled peer reach this. */
+    public long sendQueueBytes() {
+        return Math.max(SEND_QUEUE_BYTES_MIN, unwrittenBytes());
     }
 
     /** Committed entries that wait for the apply thread. */

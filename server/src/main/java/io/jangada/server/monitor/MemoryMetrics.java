@@ -6,14 +6,17 @@ import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
 
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** The metrics of the heap's shares, and of the memory account by kind. */
 public final class MemoryMetrics {
     private final MemoryAccount account;
+    private final LongSupplier raftBytes;
 
-    public MemoryMetrics(MemoryAccount account) {
+    public MemoryMetrics(MemoryAccount account, LongSupplier raftBytes) {
         this.account = account;
+        this.raftBytes = raftBytes;
     }
 
     /** Writes the metrics to {@code out}. */
@@ -30,7 +33,12 @@ public final class MemoryMetrics {
                 "jangada_memory_account_bytes",
                 "Memory that all kinds of use share.",
                 account.totalBytes());
-        byKind(out, "jangada_memory_used_bytes", "Memory in use, by kind.", account::usedBytes);
+        String used = "jangada_memory_used_bytes";
+        byKind(out, used, "Memory in use, by kind.", account::usedBytes);
+        out.sample(
+                used,
+                PrometheusWriter.labels("kind", HeapShare.RAFT.label()),
+                raftBytes.getAsLong());
         byKind(
                 out,
                 "jangada_memory_max_bytes",

@@ -32,6 +32,14 @@ public final class PeerMetrics {
                         .record(nanos));
     }
 
+    /** Returns the bytes in the send queues of all peers. */
+    public long queuedBytes() {
+        return transport.traffic().stream()
+                .map(Traffic::peer)
+                .mapToLong(transport::waitingBytes)
+                .sum();
+    }
+
     public void write(PrometheusWriter out) {
         List<Traffic> traffic = transport.traffic();
         roundTrips.keySet().retainAll(traffic.stream().map(Traffic::peer).toList());

@@ -12,8 +12,11 @@ import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryBudget.HeapSource;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.transport.TransportLimits;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Arrays;
 import java.util.List;
@@ -29,9 +32,9 @@ final class HeapSharesTest {
                 .toList();
     }
 
-    private static Config nodeConfig(MemoryBudget budget) {
+    private static Config nodeConfig(MemoryBudget budget, int members) {
         return NodeLimits.fit(
-                Config.of(new ServerId(1), Members.NONE, Settings.of(100, 1000)), budget);
+                Config.of(new ServerId(1), Members.NONE, Settings.of(100, 1000)), budget, members);
     }
 
     @Test
@@ -51,13 +54,14 @@ final class HeapSharesTest {
         }
     }
 
-    @Test
-    void queuesFitRaftsShareWhenEachPayloadTakesTwiceItsLength() {
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5, 7})
+    void queuesFitRaftsShareWhenEachPayloadTakesTwiceItsLength(int members) {
         for (MemoryBudget budget : budgets(HeapSource.BUDGET)) {
-            Config node = nodeConfig(budget);
+            Config node = nodeConfig(budget, members);
             long lengths =
                     budget.raftShare().cachedBytes()
-                            + node.core().windowBytesMax()
+                            + members / 2 * node.core().windowBytesMax()
                             + node.applyBytesMax();
             assertThat(2 * lengths).isLessThanOrEqualTo(budget.bytesOf(HeapShare.RAFT));
         }
@@ -70,9 +74,20 @@ final class HeapSharesTest {
                     MemoryAccount.of(budget).bytesMax(MemoryKind.REQUESTS)
                             / RequestCost.of(100_000, 0)
                             * 100_000;
-            Config node = nodeConfig(budget);
+            Config node = nodeConfig(budget, 3);
             assertThat(node.proposalBytesMax()).isGreaterThan(admitted);
             assertThat(node.core().uncommittedBytesMax()).isGreaterThan(3 * admitted);
+        }
+    }
+
+    @Test
+    void sendQueueHoldsAWindowAndFitsRaftsShare() {
+        for (MemoryBudget budget : budgets(HeapSource.BUDGET)) {
+            Settings core = nodeConfig(budget, 3).core();
+            long queued = NodeLimits.fit(TransportLimits.DEFAULT, budget).bufferBytesMax();
+            assertThat(queued)
+                    .isGreaterThan(core.windowBytesMax() + core.appendBytesMax())
+                    .isLessThanOrEqualTo(budget.bytesOf(HeapShare.RAFT) / 2);
         }
     }
 }
