@@ -18,6 +18,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.server.admission.ProposalQueue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Writes a key with a lease, watches it and renews the lease. Unlike a client library it never
- * reopens a stream, so the loss of one is a failure. It repeats only a put that was shed as
- * overload.
+ * reopens a stream, so the loss of one is a failure. So is a refused put, unless it has waited for
+ * as long as a write may, which depends on the machine's speed.
  */
 final class WellBehavedClient implements AutoCloseable {
     /** The lease's time to live, and the limit for each put, event and renewal. */
@@ -109,11 +110,15 @@ final class WellBehavedClient implements AutoCloseable {
         Await.sparingly(
                 "a put is admitted",
                 () -> {
+                    long attemptNanos = System.nanoTime();
                     try {
                         revision.set(kv.put(put).getHeader().getRevision());
                         return true;
                     } catch (StatusRuntimeException refused) {
                         assertThat(refused).hasMessageContaining("too many requests");
+                        assertThat(System.nanoTime() - attemptNanos)
+                                .as("nanoseconds until a put was refused")
+                                .isGreaterThanOrEqualTo(ProposalQueue.WAIT_NANOS_MAX);
                         refusals.incrementAndGet();
                         return false;
                     }
