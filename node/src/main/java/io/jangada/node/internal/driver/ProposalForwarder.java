@@ -113,7 +113,9 @@ final class ProposalForwarder<R> {
 
     /** Queues the new proposals and those that must be resent. */
     void collect() {
-        if (resendCount > 0) {
+        if (resendCount == 1) {
+            window.allowProbe();
+        } else if (resendCount > 1) {
             window.clear();
         }
         if (resendCount > 0 || proposals.isAnyOvertaken()) {

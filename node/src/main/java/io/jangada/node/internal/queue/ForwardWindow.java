@@ -18,6 +18,7 @@ public final class ForwardWindow {
     private final long bytesMax;
     private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
     private long bytes;
+    private boolean probeAllowed;
 
     /**
      * @param queueBytesMax the size of this member's WAL queue, which stands for the leader's
@@ -30,6 +31,7 @@ public final class ForwardWindow {
     public void add(long lastSequence, long batchBytes, long deadline) {
         inFlight.add(new Batch(lastSequence, batchBytes, deadline));
         bytes += batchBytes;
+        probeAllowed = false;
     }
 
     /** Stops counting the batches that are applied, overtaken or expired. */
@@ -47,7 +49,12 @@ public final class ForwardWindow {
         bytes = 0;
     }
 
+    /** Lets one more batch pass. A leader that is only slow must not get a second window. */
+    public void allowProbe() {
+        probeAllowed = true;
+    }
+
     public boolean isFull() {
-        return bytes >= bytesMax;
+        return bytes >= bytesMax && !probeAllowed;
     }
 }
