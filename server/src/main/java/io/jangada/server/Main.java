@@ -96,7 +96,7 @@ public final class Main {
         }
     }
 
-    static int run(String... arguments) {
+    public static int run(String... arguments) {
         CommandLine line = new CommandLine(new Main());
         line.setExpandAtFiles(false);
         // As in etcdutl, the last of a repeated flag wins.

@@ -22,8 +22,8 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
-import io.jangada.server.TestHttpServer;
 import io.jangada.server.http.HttpServer;
+import io.jangada.server.support.TestHttpServer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

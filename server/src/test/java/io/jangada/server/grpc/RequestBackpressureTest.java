@@ -14,12 +14,12 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.server.TestHttpServer;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.http.HttpServer;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
+import io.jangada.server.support.TestHttpServer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

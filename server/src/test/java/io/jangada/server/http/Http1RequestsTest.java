@@ -4,7 +4,7 @@ import static io.jangada.server.http.TestConnection.get;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.TestHttpServer;
+import io.jangada.server.support.TestHttpServer;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.junit.jupiter.api.Test;

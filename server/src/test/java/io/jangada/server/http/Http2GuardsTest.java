@@ -10,7 +10,7 @@ import static io.jangada.server.http.TestConnection.reset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.TestHttpServer;
+import io.jangada.server.support.TestHttpServer;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;

@@ -6,9 +6,9 @@ import static io.jangada.server.http.TestConnection.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.TestHttpServer;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.support.TestHttpServer;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 

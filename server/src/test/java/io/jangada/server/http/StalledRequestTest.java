@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.jangada.server.TestHttpServer;
 import io.jangada.server.http.RequestBody.Failure;
 import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.support.TestHttpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

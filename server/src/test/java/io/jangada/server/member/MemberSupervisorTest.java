@@ -3,10 +3,10 @@ package io.jangada.server.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.EngineException;
-import io.jangada.server.FreePorts;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.support.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -16,9 +16,9 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.server.TestHttpServer;
 import io.jangada.server.etcd.rpc.DeadlineInterceptor;
 import io.jangada.server.http.HttpServer;
+import io.jangada.server.support.TestHttpServer;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

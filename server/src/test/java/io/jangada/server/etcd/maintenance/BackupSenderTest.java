@@ -22,10 +22,10 @@ import io.jangada.node.ImageOutcome;
 import io.jangada.node.Loader;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
-import io.jangada.server.FakeCallContext;
 import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.support.FakeCallContext;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

@@ -15,8 +15,8 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
-import io.jangada.server.FakeCallContext;
 import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.support.FakeCallContext;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,50 @@
+package io.jangada.server.it.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.server.it.support.TestProcess;
+import io.jangada.server.it.support.TestProcess.ExitResult;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/** Checks the alert rules with promtool, and against the manual. */
+final class AlertRulesIT {
+    private static final Path TESTS = DeployFiles.PROMETHEUS.resolve("alerts-test.yaml");
+
+    @TempDir private Path folder;
+
+    @Test
+    void passTheirUnitTests() {
+        TestProcess.require("promtool");
+        ExitResult run = TestProcess.run(folder, List.of("promtool", "test", "rules", "" + TESTS));
+        assertThat(run.status()).as(run.out()).isZero();
+    }
+
+    @Test
+    void eachHasSilentAndFiringTestAndSectionInManual() throws IOException {
+        String tests = Files.readString(TESTS);
+        String manual = Files.readString(DeployFiles.ROOT.resolveSibling("docs/operations.md"));
+        List<String> sections =
+                manual.lines()
+                        .filter(line -> line.matches("#+ .*"))
+                        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
+                        .map(title -> "docs/operations.md#" + title.replace(' ', '-'))
+                        .toList();
+        assertThat(AlertRule.all())
+                .isNotEmpty()
+                .allSatisfy(rule -> {
+                    assertThat(tests)
+                            .containsPattern(rule.alert() + ", .*exp_alerts: \\[]")
+                            .containsPattern(rule.alert() + "\n.*\n.*\n +- exp_labels");
+                    assertThat(rule.annotations().get("runbook")).isIn(sections);
+                    assertThat(manual).contains("`" + rule.alert() + "`");
+                });
+    }
+}

@@ -1,0 +1,436 @@
+package io.jangada.server.it.deploy;
+
+import static io.jangada.server.it.deploy.LocalKubelet.name;
+import static io.jangada.server.it.deploy.LocalKubelet.objects;
+import static io.jangada.server.it.deploy.LocalKubelet.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+
+import io.jangada.client.Client;
+import io.jangada.server.it.clients.KubernetesControlPlane;
+import io.jangada.server.it.deploy.LocalContainers.Container;
+import io.jangada.server.it.support.Await;
+import io.jangada.server.it.support.DiskTempDirFactory;
+import io.jangada.server.it.support.EndToEndCluster;
+import io.jangada.server.it.support.JangadaCommand;
+import io.jangada.server.it.support.TestProcess;
+import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.server.support.TestCertificates;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Installs the chart on a real API server, in namespaces that enforce the Pod Security Standard
+ * "restricted". The real controllers create the pods, and {@link LocalKubelet} runs them.
+ */
+@Tag("long")
+final class HelmChartIT {
+    private static final String MEMBERS = "app.kubernetes.io/component=member";
+    private static final String RESTORE = "/etc/jangada/scripts/restore.sh";
+    private static final String IMAGE = "--set=image.repository=registry.example/jangada";
+    private static final String CHART = DeployFiles.CHART.toString();
+    private static final TestCertificates CERTIFICATES = certificates();
+
+    /** The API server's own store. */
+    @RegisterExtension
+    static final EndToEndCluster STORE =
+            EndToEndCluster.secure(
+                    CERTIFICATES.secureFlags("db"),
+                    Client.builder()
+                            .caCertificates(CERTIFICATES.file("ca.crt"))
+                            .certificate(
+                                    CERTIFICATES.file("root.crt"), CERTIFICATES.file("root.key")));
+
+    @TempDir(factory = DiskTempDirFactory.class)
+    private static Path controlPlaneFolder;
+
+    private static KubernetesControlPlane kubernetes;
+
+    @TempDir(factory = DiskTempDirFactory.class)
+    private Path folder;
+
+    private LocalContainers containers;
+
+    private static TestCertificates certificates() {
+        try {
+            TestCertificates certificates =
+                    new TestCertificates(DiskTempDirFactory.create()).member("db").client("root");
+            certificates.trust("ca.crt");
+            return certificates;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @BeforeAll
+    static void startKubernetes() throws IOException {
+        List.of("kube-apiserver", "kubectl", "helm").forEach(TestProcess::assume);
+        TestProcess.require("curl");
+        kubernetes = new KubernetesControlPlane(controlPlaneFolder, CERTIFICATES);
+        kubernetes.start(STORE.endpoints());
+    }
+
+    @AfterAll
+    static void stopKubernetes() {
+        if (kubernetes != null) {
+            kubernetes.close();
+        }
+    }
+
+    @BeforeEach
+    void createContainers() throws IOException {
+        containers = new LocalContainers(folder);
+    }
+
+    @AfterEach
+    void killContainers() throws IOException {
+        containers.close();
+    }
+
+    @Test
+    void membersWithTlsAreBackedUpAndStayAliveWithoutQuorum() throws IOException {
+        LocalKubelet kubelet = namespace("secure");
+        createTlsSecrets(kubelet);
+        helmOk(
+                kubelet,
+                "install",
+                "tls.secretName=members,tls.clientSecretName=root,maxClusterVersion=1",
+                "backup.enabled=true,backup.keep=2");
+        List<JsonObject> pods = kubelet.awaitPods(MEMBERS, 3);
+        kubelet.publishServices();
+        JsonObject first = pods.getFirst();
+        Container shell = kubelet.container(first);
+        assertThat(shell.command()).contains("--max-cluster-version=1");
+        TestProcess survivor = containers.start(shell);
+        assertAliveButNotReady(kubelet, first);
+
+        List<TestProcess> others = start(kubelet, pods.subList(1, 3));
+        pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
+        containers.jangadaOk(shell, "put", "greeting", "hello");
+        assertThat(connects(first, 2379, "root")).isTrue();
+        assertThat(connects(first, 2379)).as("a client without a certificate").isFalse();
+        assertThat(connects(first, 2380, "jangada.secure.svc")).isTrue();
+        assertThat(connects(first, 2380, "root")).as("a client as a peer").isFalse();
+
+        Path backups = containers.volume("jangada-backup");
+        for (String file :
+                List.of(
+                        "jangada-20200101T000000Z.db",
+                        "jangada-20200102T000000Z.db",
+                        "jangada-20200103T000000Z.db.unverified.part",
+                        "jangada-mine.db")) {
+            Files.writeString(backups.resolve(file), "");
+        }
+        Container job = backupJob(kubelet);
+        ExitResult saved = containers.exec(job, job.command());
+        assertThat(saved.status()).as(saved.out()).isZero();
+        List<String> kept = files(backups);
+        assertThat(kept)
+                .hasSize(3)
+                .startsWith("jangada-20200102T000000Z.db")
+                .endsWith("jangada-mine.db");
+        assertThat(backups.resolve(kept.get(1))).isNotEmptyFile();
+
+        others.forEach(TestProcess::close);
+        assertAliveButNotReady(kubelet, first);
+        ExitResult withoutQuorum = containers.exec(job, job.command());
+        assertThat(withoutQuorum.status()).as(withoutQuorum.out()).isZero();
+        kept = files(backups);
+
+        survivor.close();
+        assertThat(containers.exec(job, job.command()).status()).isOne();
+        assertThat(files(backups)).as("after a failed backup").isEqualTo(kept);
+    }
+
+    @Test
+    void backupRestoresIntoNewReleaseWhoseMemberCanBeReplaced() throws IOException {
+        Path backup = backUpSingleMemberWithPassword();
+        LocalKubelet kubelet = namespace("restored");
+        helmOk(kubelet, "install", "restore.enabled=true");
+        List<JsonObject> pods = kubelet.awaitPods(MEMBERS, 3);
+        kubelet.publishServices();
+        restore(kubelet, pods, backup);
+        List<TestProcess> members = start(kubelet, pods);
+        pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
+        Container shell = kubelet.container(pods.getLast());
+        assertThat(containers.jangadaOk(shell, "--user=root:secret", "get", "greeting"))
+                .isEqualTo("greeting\nhello\n");
+
+        helmOk(kubelet, "upgrade", "restore.enabled=false");
+        String generation = generation(kubelet);
+        helmOk(kubelet, "upgrade", "initialClusterState=existing");
+        assertThat(generation(kubelet)).as("no pod restarts").isEqualTo(generation);
+        members.getFirst().close();
+        removeAndAdd(shell, "jangada-0");
+        kubernetes.kubectlOk("delete", "-n", "restored", "pvc/data-jangada-0", "pod/jangada-0");
+        containers.loseVolume("data-jangada-0");
+        Await.sparingly(
+                "a new claim",
+                () ->
+                        kubernetes.kubectl("get", "-n", "restored", "pvc/data-jangada-0").status()
+                                == 0);
+        JsonObject replacement = kubelet.awaitPods(MEMBERS, 3).getFirst();
+        containers.start(kubelet.container(replacement));
+        kubelet.await(replacement, "readinessProbe");
+    }
+
+    @Test
+    void refusesToChangeTheMembersOfARelease() throws IOException {
+        LocalKubelet kubelet = namespace("fixed");
+        helmOk(kubelet, "install", "replicas=3");
+        kubelet.awaitPods(MEMBERS, 3);
+        for (String change : List.of("replicas=5", "tls.secretName=a", "clusterDomain=b")) {
+            assertThat(helm(kubelet, "upgrade", change).out()).contains("cannot be changed");
+        }
+
+        Path rendered = folder.resolve("rendered.yaml");
+        Files.writeString(rendered, helmOk(kubelet, "template", "replicas=5"));
+        ExitResult applied = kubernetes.kubectl("apply", "--dry-run=server", "-f", "" + rendered);
+        assertThat(applied.out()).contains("The StatefulSet \"jangada\" is invalid");
+        assertThat(text(kubelet.get("statefulset/jangada"), "spec.replicas")).isEqualTo("3");
+
+        kubernetes.kubectlOk("scale", "-n", "fixed", "statefulset/jangada", "--replicas=4");
+        TestProcess extra =
+                containers.start(kubelet.container(kubelet.awaitPods(MEMBERS, 4).getLast()));
+        assertThat(extra.awaitExit()).isEqualTo(JangadaCommand.NOT_STARTED);
+        assertThat(extra.log()).contains("does not contain this member's name, jangada-3");
+
+        kubernetes.kubectlOk("delete", "-n", "fixed", "statefulset/jangada");
+        assertThat(helm(kubelet, "upgrade", "replicas=5").out())
+                .as("while the volumes remain")
+                .contains("cannot be changed");
+    }
+
+    /** The values that the other tests leave at their defaults. */
+    @Test
+    void kubernetesAcceptsOptionalValuesAndBudgetCoversOnlyMembers() {
+        LocalKubelet kubelet = namespace("options");
+        kubernetes.kubectlOk("create", "priorityclass", "storage", "--value=1000");
+        helmOk(
+                kubelet,
+                "install",
+                "replicas=5,antiAffinity.mode=preferred,priorityClassName=storage",
+                "image.pullSecrets={registry},nodeSelector.disk=ssd,podAnnotations.team=a",
+                "tolerations[0].operator=Exists,extraArgs={--log-format=json}",
+                "javaOptions=-Xss1m,persistence.storageClass=fast,backup.storageClass=cheap",
+                "backup.enabled=true,backup.reader=true");
+        JsonObject member = kubelet.awaitPods(MEMBERS, 5).getFirst();
+        assertThat(member.get("spec").toString())
+                .contains("preferredDuringScheduling", "--log-format=json", "-Xss1m", "\"ssd\"");
+        JsonObject reader = kubelet.get("pod/jangada-backup-reader");
+        assertThat(objects(kubelet.get("services"), "items"))
+                .hasSize(2)
+                .noneMatch(service -> LocalKubelet.selects(service, reader));
+        Await.sparingly(
+                "the budget keeps four of five members",
+                () ->
+                        kubelet.get("poddisruptionbudget/jangada")
+                                .toString()
+                                .matches(".*\"desiredHealthy\":4,.*\"expectedPods\":5,.*"));
+    }
+
+    private static void assertAliveButNotReady(LocalKubelet kubelet, JsonObject pod) {
+        Await.sparingly("it is not ready", () -> !kubelet.passes(pod, "readinessProbe"));
+        kubelet.await(pod, "startupProbe");
+        kubelet.await(pod, "livenessProbe");
+        assertThat(kubelet.passes(pod, "readinessProbe")).isFalse();
+    }
+
+    /** Creates the certificates and the Secrets as docs/containers.md says. */
+    private void createTlsSecrets(LocalKubelet kubelet) {
+        String hosts =
+                "jangada.%1$s.svc,jangada.%1$s.svc.cluster.local,*.jangada-members.%1$s.svc.cluster.local"
+                        .formatted(kubelet.namespace());
+        ExitResult created =
+                TestProcess.run(
+                        folder,
+                        List.of(
+                                JangadaCommand.launcher().toString(),
+                                "certificates",
+                                folder.resolve("certs").toString(),
+                                "--member=" + hosts,
+                                "--client=root"));
+        assertThat(created.status()).as(created.out()).isZero();
+        createTlsSecret(kubelet, "members", "jangada." + kubelet.namespace() + ".svc");
+        createTlsSecret(kubelet, "root", "root");
+    }
+
+    private void createTlsSecret(LocalKubelet kubelet, String secret, String subject) {
+        createSecret(
+                kubelet,
+                secret,
+                "--from-file=ca.crt=" + folder.resolve("certs/ca.crt"),
+                "--from-file=tls.crt=" + folder.resolve("certs/" + subject + ".crt"),
+                "--from-file=tls.key=" + folder.resolve("certs/" + subject + ".key"));
+    }
+
+    private static void createSecret(LocalKubelet kubelet, String name, String... sources) {
+        Stream<String> create =
+                Stream.of("create", "secret", "generic", name, "-n", kubelet.namespace());
+        kubernetes.kubectlOk(Stream.concat(create, Stream.of(sources)).toArray(String[]::new));
+    }
+
+    /** Whether a port responds to an HTTP/2 request with the certificate of a subject, if any. */
+    private boolean connects(JsonObject pod, int port, String... subject) {
+        List<String> curl = new ArrayList<>(List.of("curl", "-sS", "--noproxy", "*", "--http2"));
+        curl.addAll(List.of("--cacert", folder.resolve("certs/ca.crt").toString()));
+        for (String each : subject) {
+            curl.addAll(List.of("--cert", folder.resolve("certs/" + each + ".crt").toString()));
+            curl.addAll(List.of("--key", folder.resolve("certs/" + each + ".key").toString()));
+        }
+        curl.addAll(List.of("--connect-to", "::" + containers.endpoint(name(pod), port)));
+        curl.add("https://jangada." + text(pod, "metadata.namespace") + ".svc/version");
+        return TestProcess.run(folder, curl).status() == 0;
+    }
+
+    /** Starts a job from the CronJob, and checks that no Service sends clients to its pod. */
+    private static Container backupJob(LocalKubelet kubelet) throws IOException {
+        String cronJob = name(objects(kubelet.get("cronjobs"), "items").getFirst());
+        kubernetes.kubectlOk(
+                "create", "job", "now", "-n", kubelet.namespace(), "--from=cronjob/" + cronJob);
+        JsonObject pod = kubelet.awaitPods("job-name=now", 1).getFirst();
+        assertThat(objects(kubelet.get("services"), "items"))
+                .noneMatch(service -> LocalKubelet.selects(service, pod));
+        return kubelet.container(pod);
+    }
+
+    private Path backUpSingleMemberWithPassword() throws IOException {
+        LocalKubelet kubelet = namespace("single");
+        createSecret(
+                kubelet, "root", "--from-literal=username=root", "--from-literal=password=secret");
+        ExitResult installed =
+                helm(
+                        "single",
+                        kubelet,
+                        "install",
+                        "replicas=1,backup.enabled=true,backup.passwordSecretName=root");
+        assertThat(installed.status()).as(installed.out()).isZero();
+        JsonObject pod = kubelet.awaitPods(MEMBERS, 1).getFirst();
+        kubelet.publishServices();
+        Container member = kubelet.container(pod);
+        try (TestProcess _ = containers.start(member)) {
+            kubelet.await(pod, "readinessProbe");
+            containers.jangadaOk(member, "put", "greeting", "hello");
+            containers.jangadaOk(member, "user", "add", "root:secret");
+            containers.jangadaOk(member, "auth", "enable");
+            Container job = backupJob(kubelet);
+            ExitResult saved = containers.exec(job, job.command());
+            assertThat(saved.status()).as(saved.out()).isZero();
+        }
+        Path backups = containers.volume("single-jangada-backup");
+        return backups.resolve(files(backups).getFirst());
+    }
+
+    private void restore(LocalKubelet kubelet, List<JsonObject> pods, Path backup)
+            throws IOException {
+        Path truncated = folder.resolve("truncated.db");
+        byte[] bytes = Files.readAllBytes(backup);
+        Files.write(truncated, Arrays.copyOf(bytes, bytes.length / 2));
+        for (JsonObject pod : pods) {
+            Container init = kubelet.initContainer(pod);
+            TestProcess waiting = containers.start(init);
+            waiting.awaitLine("waiting for a backup");
+            if (pod.equals(pods.getFirst())) {
+                assertThat(containers.exec(init, List.of(RESTORE), truncated).status()).isOne();
+                assertThat(containers.volume("data-" + name(pod))).isEmptyDirectory();
+            }
+            assertThat(waiting.isAlive()).isTrue();
+            ExitResult restored = containers.exec(init, List.of(RESTORE), backup);
+            assertThat(restored.status()).as(restored.out()).isZero();
+            assertThat(waiting.awaitExit()).isZero();
+
+            assertThat(containers.exec(init, List.of(RESTORE), backup).out())
+                    .contains("a restore never replaces data");
+            assertThat(containers.exec(init, init.command()))
+                    .as("the init container at a restart")
+                    .isEqualTo(new ExitResult("", 0));
+        }
+    }
+
+    /** Both changes are refused until the members have been connected for five seconds. */
+    private void removeAndAdd(Container shell, String member) {
+        String[] listed =
+                containers
+                        .jangadaOk(shell, "member", "list")
+                        .lines()
+                        .map(line -> line.split(", ", -1))
+                        .filter(fields -> fields[2].equals(member))
+                        .findFirst()
+                        .orElseThrow();
+        String root = "--user=root:secret";
+        Await.sparingly(
+                "the member is removed",
+                () -> containers.jangada(shell, root, "member", "remove", listed[0]).status() == 0);
+        String urls = "--peer-urls=" + listed[3];
+        Await.sparingly(
+                "the member is added",
+                () -> containers.jangada(shell, root, "member", "add", member, urls).status() == 0);
+    }
+
+    private List<TestProcess> start(LocalKubelet kubelet, List<JsonObject> pods)
+            throws IOException {
+        List<TestProcess> started = new ArrayList<>();
+        for (JsonObject pod : pods) {
+            started.add(containers.start(kubelet.container(pod)));
+        }
+        return started;
+    }
+
+    private static String generation(LocalKubelet kubelet) {
+        return text(kubelet.get("statefulset/jangada"), "metadata.generation");
+    }
+
+    private static List<String> files(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> directory.relativize(file).toString()).sorted().toList();
+        }
+    }
+
+    private LocalKubelet namespace(String name) {
+        kubernetes.kubectlOk("create", "namespace", name);
+        kubernetes.kubectlOk(
+                "label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted");
+        Await.sparingly(
+                "the namespace has its service account",
+                () -> kubernetes.kubectl("get", "-n", name, "sa/default").status() == 0);
+        return new LocalKubelet(kubernetes, name, containers);
+    }
+
+    private String helmOk(LocalKubelet kubelet, String command, String... values) {
+        ExitResult run = helm(kubelet, command, values);
+        assertThat(run.status()).as(run.out()).isZero();
+        assertThat(run.out()).doesNotContainIgnoringCase("warning");
+        return run.out();
+    }
+
+    private ExitResult helm(LocalKubelet kubelet, String command, String... values) {
+        return helm("jangada", kubelet, command, values);
+    }
+
+    private ExitResult helm(
+            String release, LocalKubelet kubelet, String command, String... values) {
+        List<String> helm = new ArrayList<>(List.of("helm", command, release, CHART, IMAGE));
+        helm.add("--namespace=" + kubelet.namespace());
+        helm.add("--kubeconfig=" + controlPlaneFolder.resolve("config"));
+        Stream.of(values).forEach(each -> helm.add("--set=" + each));
+        return TestProcess.run(folder, helm);
+    }
+}

@@ -1,0 +1,52 @@
+package io.jangada.server.it.failover;
+
+import io.jangada.server.it.support.Await;
+import io.jangada.server.it.support.EndToEndCluster;
+import io.jangada.server.it.support.EngineActivity;
+import io.jangada.server.it.support.WriteAudit;
+import io.jangada.server.it.support.WriteLoad;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Kills all members at once. Any two of them then have every acknowledged write (X1). */
+@Tag("long")
+final class KillAllIT {
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.withShortTimeouts(EngineActivity.RARE_FLAGS);
+
+    @Test
+    void firstPairRecoversEveryAcknowledgedWrite() {
+        killAllAndRestart(0, 1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2, 1", "1, 2, 0"})
+    @Tag("slow")
+    void otherPairsRecoverEveryAcknowledgedWrite(int first, int second, int third) {
+        killAllAndRestart(first, second, third);
+    }
+
+    private static void killAllAndRestart(int first, int second, int third) {
+        CLUSTER.awaitLeader();
+        try (WriteLoad load = WriteLoad.start(CLUSTER, 8)) {
+            load.awaitMore(1_000);
+            EngineActivity.await(CLUSTER, 0, 1, 2);
+            Await.until("a write is in flight", load::isInFlight);
+            CLUSTER.kill(0, 1, 2);
+            load.stop();
+            CLUSTER.start(first);
+            CLUSTER.start(second);
+            CLUSTER.awaitServing(first);
+            CLUSTER.awaitServing(second);
+            WriteAudit.check(CLUSTER, load, first, second);
+            CLUSTER.start(third);
+            CLUSTER.awaitServing(third);
+            WriteAudit.check(CLUSTER, load, 0, 1, 2);
+        }
+    }
+}

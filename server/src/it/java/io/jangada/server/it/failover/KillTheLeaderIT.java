@@ -1,0 +1,27 @@
+package io.jangada.server.it.failover;
+
+import io.jangada.server.it.support.EndToEndCluster;
+import io.jangada.server.it.support.EngineActivity;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Kills the leader under load, with the election timeouts of the Raft paper. */
+@Tag("long")
+final class KillTheLeaderIT {
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.withShortTimeouts(EngineActivity.RARE_FLAGS);
+
+    @Test
+    void everyAcknowledgedWriteSurvivesItsLeader() {
+        LeaderKillScenario.run(CLUSTER, 2);
+    }
+
+    @Test
+    @Tag("slow")
+    void everyAcknowledgedWriteSurvivesTwentyLeaders() {
+        LeaderKillScenario.run(CLUSTER, 20);
+    }
+}

@@ -1,0 +1,34 @@
+package io.jangada.server.it.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.server.it.support.EndToEndCluster;
+import io.jangada.server.it.support.TestProcess;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.util.List;
+
+/** Kills a joining member at every step of its join. */
+@Tag("slow")
+final class ManyKilledJoinsIT {
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.FLAGS);
+
+    @BeforeAll
+    static void requireTools() {
+        TestProcess.require("strace");
+    }
+
+    @Test
+    void joinSucceedsAfterRestart() {
+        try (JoinCrashScenario joins = new JoinCrashScenario(CLUSTER)) {
+            List<SyscallStep> steps = joins.recordSteps();
+            assertThat(joins.runAll(steps, SyscallStep.InjectedFault.KILLED))
+                    .isGreaterThanOrEqualTo(steps.size() * 9 / 10);
+        }
+    }
+}

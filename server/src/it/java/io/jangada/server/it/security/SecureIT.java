@@ -1,0 +1,192 @@
+package io.jangada.server.it.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.client.Client;
+import io.jangada.server.it.support.Await;
+import io.jangada.server.it.support.DiskTempDirFactory;
+import io.jangada.server.it.support.EndToEndCluster;
+import io.jangada.server.it.support.TestProcess;
+import io.jangada.server.support.TestCertificates;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Three members under {@code --secure}, where all traffic is authenticated and encrypted. */
+@Tag("long")
+public final class SecureIT {
+    private static final TestCertificates CERTIFICATES = certificates();
+
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.secure(CERTIFICATES.secureFlags("db"), client(CERTIFICATES, "root"));
+
+    /**
+     * Held while a certificate and its key are being replaced, so that a new client does not read a
+     * mismatched pair.
+     */
+    private static final Object RENEWING = new Object();
+
+    @TempDir(factory = DiskTempDirFactory.class)
+    private static Path folder;
+
+    public static TestCertificates certificates() {
+        try {
+            TestCertificates certificates =
+                    new TestCertificates(DiskTempDirFactory.create())
+                            .member("db")
+                            .client("root", "alice", "bob");
+            certificates.trust("ca.crt");
+            return certificates;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    public static Client.Builder client(TestCertificates certificates, String name) {
+        return Client.builder()
+                .caCertificates(certificates.file("trusted.crt"))
+                .certificate(certificates.file(name + ".crt"), certificates.file(name + ".key"));
+    }
+
+    private static Client anotherClient() {
+        synchronized (RENEWING) {
+            return client(CERTIFICATES, "root").endpoints(CLUSTER.endpoints()).build();
+        }
+    }
+
+    @BeforeAll
+    static void requireTools() {
+        TestProcess.require("etcdctl");
+        TestProcess.require("curl");
+    }
+
+    private static TestProcess.ExitResult etcdctl(String name, String... arguments) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "etcdctl",
+                                "--endpoints=https://" + CLUSTER.endpoint(1),
+                                "--cacert=" + CERTIFICATES.file("trusted.crt"),
+                                "--cert=" + CERTIFICATES.file(name + ".crt"),
+                                "--key=" + CERTIFICATES.file(name + ".key")));
+        command.addAll(List.of(arguments));
+        return TestProcess.run(folder, command);
+    }
+
+    private static int curl(String... arguments) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "curl",
+                                "--silent",
+                                "--fail",
+                                "--max-time",
+                                "10",
+                                "--cacert",
+                                CERTIFICATES.file("trusted.crt").toString()));
+        command.addAll(List.of(arguments));
+        command.add("https://" + CLUSTER.endpoint(2) + "/version");
+        return TestProcess.run(folder, command).status();
+    }
+
+    @Test
+    void thirdPartyClientsAuthenticateByCertificate() {
+        assertThat(etcdctl("root", "put", "a", "b"))
+                .isEqualTo(new TestProcess.ExitResult("OK\n", 0));
+        assertThat(etcdctl("root", "get", "a").out()).isEqualTo("a\nb\n");
+        TestProcess.ExitResult denied = etcdctl("alice", "get", "a");
+        assertThat(denied.status()).isEqualTo(1);
+        assertThat(denied.out()).contains("permission denied");
+        String certificate = CERTIFICATES.file("alice.crt").toString();
+        String key = CERTIFICATES.file("alice.key").toString();
+        assertThat(curl("--cert", certificate, "--key", key)).isZero();
+        assertThat(curl()).as("without a certificate").isNotZero();
+        assertThat(curl("--cert", certificate, "--key", key, "--tls-max", "1.2"))
+                .as("TLS 1.2")
+                .isNotZero();
+    }
+
+    /**
+     * First both CAs are trusted, then all certificates are reissued, and then the old CA is
+     * dropped.
+     */
+    @Test
+    void rotatesCertificatesAndCaUnderLoad() throws Exception {
+        AtomicBoolean stopped = new AtomicBoolean();
+        AtomicInteger done = new AtomicInteger();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Callable<Integer> steady =
+                    () -> {
+                        while (!stopped.get()) {
+                            CLUSTER.client().put("steady", "" + done.incrementAndGet());
+                        }
+                        return 0;
+                    };
+            Callable<Integer> fresh =
+                    () -> {
+                        int connections = 0;
+                        while (!stopped.get()) {
+                            try (Client one = anotherClient()) {
+                                one.put("fresh", "" + connections++);
+                            }
+                        }
+                        return connections;
+                    };
+            List<Future<Integer>> all =
+                    List.of(threads.submit(steady), threads.submit(fresh), threads.submit(fresh));
+            try {
+                awaitMorePuts(done);
+                CERTIFICATES.rotateAuthority();
+                CERTIFICATES.trust("ca.crt", "next.crt");
+                awaitMorePuts(done);
+                synchronized (RENEWING) {
+                    CERTIFICATES.member("db").client("root", "alice");
+                }
+                awaitMorePuts(done);
+                int restarted = CLUSTER.awaitLeader();
+                CLUSTER.member(restarted).signal("TERM");
+                assertThat(CLUSTER.member(restarted).awaitExit()).isZero();
+                CLUSTER.start(restarted);
+                CLUSTER.awaitServing(restarted);
+                CERTIFICATES.trust("next.crt");
+                awaitMorePuts(done);
+            } finally {
+                stopped.set(true);
+            }
+            assertThat(all.get(0).get()).isZero();
+            int connections = all.get(1).get() + all.get(2).get();
+            System.out.println(
+                    done
+                            + " puts on one connection each, "
+                            + connections
+                            + " on new ones, 0 failed");
+            assertThat(connections).isGreaterThan(10);
+        }
+        assertThat(etcdctl("root", "get", "steady").status()).isZero();
+        TestProcess.ExitResult late = etcdctl("bob", "get", "steady");
+        assertThat(late.status()).as("signed by the old authority").isEqualTo(1);
+        assertThat(late.out()).doesNotContain("permission denied");
+    }
+
+    /** Waits for 200 further puts. */
+    private static void awaitMorePuts(AtomicInteger done) {
+        int before = done.get();
+        Await.until("more puts succeed", () -> done.get() > before + 200);
+    }
+}

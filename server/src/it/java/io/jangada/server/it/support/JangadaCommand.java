@@ -1,0 +1,59 @@
+package io.jangada.server.it.support;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The commands that start the packaged program, and its exit statuses. */
+public final class JangadaCommand {
+    /** The exit status of a member that stopped because of a disk failure or a broken invariant. */
+    public static final int HALTED = 2;
+
+    /** The exit status of a member that could not be started. */
+    public static final int NOT_STARTED = 1;
+
+    private JangadaCommand() {}
+
+    /**
+     * Returns the command {@code jangada server} with JVM flags for a small, quick start. Append
+     * the server's flags.
+     */
+    public static List<String> server() {
+        return server(MemberAotCache.flags());
+    }
+
+    public static List<String> server(List<String> options) {
+        return main(classPath(), options, "server");
+    }
+
+    /** Returns an offline command, such as {@code verify}, with these JVM options. */
+    public static List<String> tool(List<String> options, String... arguments) {
+        return main(classPath(), options, arguments);
+    }
+
+    /** Returns the command that runs the server module of any build with these arguments. */
+    static List<String> main(String classPath, List<String> options, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.add("-XX:CompileThresholdScaling=5"); // most startup code runs only once
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.add("--sun-misc-unsafe-memory-access=allow");
+        command.add(EngineLibrary.OPTION);
+        command.addAll(options);
+        command.add("-Djangada.stopAtEndOfInput=true");
+        command.addAll(List.of("-cp", classPath, "io.jangada.server.Main"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** Returns the launcher script in the repository's root. */
+    public static Path launcher() {
+        return Path.of("..", "jangada").toAbsolutePath().normalize();
+    }
+
+    private static String classPath() {
+        Path target = Path.of("target").toAbsolutePath();
+        return target + "/*:" + target.resolve("lib") + "/*";
+    }
+}

@@ -1,0 +1,80 @@
+package io.jangada.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
+import io.jangada.server.Main;
+import io.jangada.server.support.TestMember;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** {@code certificates} creates everything that a TLS member and its clients need. */
+final class CertificatesCommandTest {
+    /** A rejected client retries until its timeout. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
+
+    @TempDir private Path folder;
+    @TempDir private Path data;
+
+    private int run(String... more) {
+        String[] arguments = new String[more.length + 2];
+        arguments[0] = "certificates";
+        arguments[1] = folder.toString();
+        System.arraycopy(more, 0, arguments, 2, more.length);
+        return Main.run(arguments);
+    }
+
+    private String file(String name) {
+        return folder.resolve(name).toString();
+    }
+
+    private boolean admits(TestMember member, String name) {
+        return admits(member, name, Duration.ofSeconds(30));
+    }
+
+    private boolean admits(TestMember member, String name, Duration timeout) {
+        try (Client client =
+                Client.builder()
+                        .endpoints(List.of("https://127.0.0.1:" + member.address().getPort()))
+                        .caCertificates(Path.of(file("ca.crt")))
+                        .certificate(Path.of(file(name + ".crt")), Path.of(file(name + ".key")))
+                        .timeout(timeout)
+                        .build()) {
+            return client.put("k", "v").header().revision() > 0;
+        } catch (CallException refused) {
+            return false;
+        }
+    }
+
+    @Test
+    void memberAcceptsIssuedCertificatesAndRejectsRevokedOnes() throws Exception {
+        assertThat(run("--member=127.0.0.1,db.example", "--client=root", "--client=app")).isZero();
+        assertThat(run("--client=later")).isZero();
+        assertThat(run("--client=app")).as("already exists").isEqualTo(1);
+        assertThat(run("--client=../app")).isEqualTo(1);
+        assertThat(run("--revoke=" + file("app.crt"))).isZero();
+        try (TestMember member =
+                TestMember.start(
+                        data,
+                        "--listen-client-urls=https://127.0.0.1:0",
+                        "--advertise-client-urls=https://127.0.0.1:9",
+                        "--cert-file=" + file("127.0.0.1.crt"),
+                        "--key-file=" + file("127.0.0.1.key"),
+                        "--trusted-ca-file=" + file("ca.crt"),
+                        "--client-crl-file=" + file("revoked.crl"))) {
+            assertThat(admits(member, "root")).isTrue();
+            assertThat(admits(member, "later")).isTrue();
+            assertThat(admits(member, "app", SHORT_TIMEOUT)).as("revoked").isFalse();
+            assertThat(run("--revoke=" + file("later.crt"))).isZero();
+            assertThat(admits(member, "later", SHORT_TIMEOUT)).as("revoked meanwhile").isFalse();
+            assertThat(admits(member, "app", SHORT_TIMEOUT)).as("still revoked").isFalse();
+            assertThat(admits(member, "root")).isTrue();
+        }
+    }
+}

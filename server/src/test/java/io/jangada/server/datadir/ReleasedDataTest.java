@@ -1,0 +1,144 @@
+package io.jangada.server.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+
+import io.jangada.client.Client;
+import io.jangada.client.KeyValue;
+import io.jangada.client.Lease;
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
+import io.jangada.server.support.CommandResult;
+import io.jangada.server.support.FreePorts;
+import io.jangada.server.support.TestMember;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Reads back the data directories and backups that 0.4.0 (fb7e8d82) and 0.5.0 (7651c052) wrote, all
+ * with the same content. A directory's snapshot or store holds the users, lease 17 and the history
+ * up to a compaction at revision 3. Lease 18, the last puts and the command that enables
+ * authentication are only in its log.
+ */
+final class ReleasedDataTest {
+    @TempDir private Path folder;
+    private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
+
+    private void unpack(String release) throws IOException {
+        Path fixture = Path.of("src/test/resources/server-" + release + ".zip");
+        try (FileSystem zip = FileSystems.newFileSystem(fixture);
+                Stream<Path> entries = Files.walk(zip.getPath(""))) {
+            for (Path entry : entries.skip(1).toList()) {
+                Files.copy(entry, folder.resolve(entry.toString()));
+            }
+        }
+    }
+
+    @Test
+    void opensADirectoryOfVersion1() throws Exception {
+        unpack("0.4.0");
+        assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
+        assertComplete(folder.resolve("a"), 32, "--max-cluster-version=1");
+        assertThat(folder.resolve("a/store")).doesNotExist();
+    }
+
+    @Test
+    void movesTheDataDirectorysStoreToDisk() throws Exception {
+        unpack("0.4.0");
+        assertComplete(folder.resolve("a"), 32);
+        assertThat(folder.resolve("a/store")).isDirectoryContaining("glob:**/engine-*");
+        assertComplete(folder.resolve("a"), 33);
+    }
+
+    /** The member of "a" was killed. "unstarted" was restored from a backup and has never run. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "unstarted"})
+    void opensADirectoryOfVersion2(String name) throws Exception {
+        unpack("0.5.0");
+        Path data = folder.resolve(name);
+
+        assertThat(CommandResult.run("verify", data.toString()).out()).endsWith("sound\n");
+        assertComplete(data, 32);
+        assertComplete(data, 33);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.4.0, backup.db", "0.5.0, backup.db", "0.5.0, backup-etcd.db"})
+    void restoresTheBackup(String release, String file) throws Exception {
+        unpack(release);
+        Path data = folder.resolve("restored");
+        CommandResult result =
+                CommandResult.run(
+                        "snapshot",
+                        "restore",
+                        folder.resolve(file).toString(),
+                        "--name=a",
+                        "--data-dir=" + data,
+                        "--initial-advertise-peer-urls=" + peerUrl,
+                        "--initial-cluster=a=" + peerUrl);
+
+        assertThat(result.out()).startsWith("Restored 23 keys at revision 31");
+        assertComplete(data, 32);
+    }
+
+    private void assertComplete(Path data, long nextRevision, String... more) throws Exception {
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.addAll(
+                List.of(
+                        "--name=a",
+                        "--listen-peer-urls=" + peerUrl,
+                        "--initial-advertise-peer-urls=" + peerUrl,
+                        "--initial-cluster=a=" + peerUrl));
+        try (TestMember member = TestMember.start(data, flags.toArray(String[]::new));
+                Client root = member.client().user("root", "root-password").build();
+                Client ann = member.client().user("ann", "ann-password").build();
+                Client anonymous = member.client().build()) {
+            assertThat(ann.get(Operation.Get.of(Range.prefix("key/"))).kvs())
+                    .hasSize(20)
+                    .allMatch(
+                            kv -> kv.text().equals("value" + kv.key().substring(4).toStringUtf8()));
+            assertThatThrownBy(() -> ann.get("history")).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> anonymous.get("key/10"))
+                    .hasMessageContaining("user name is empty");
+
+            assertThat(valuesAt(root, "history", 3)).containsExactly("v2");
+            assertThat(valuesAt(root, "history", 30)).containsExactly("v5");
+            assertThat(valuesAt(root, "history", 31)).containsExactly("v6");
+            assertThat(valuesAt(root, "deleted", 7)).containsExactly("gone");
+            assertThat(valuesAt(root, "deleted", 8)).isEmpty();
+            assertThatThrownBy(() -> valuesAt(root, "history", 2))
+                    .hasMessageContaining("compacted");
+
+            assertLease(root.leaseTimeToLive(17, true), 3600, "leased/1");
+            assertLease(root.leaseTimeToLive(18, true), 7200, "leased/2");
+            assertThat(root.put("new", "value").header().revision()).isEqualTo(nextRevision);
+        }
+    }
+
+    private static List<String> valuesAt(Client client, String key, long revision) {
+        return client.get(Operation.Get.of(Range.key(key)).atRevision(revision)).kvs().stream()
+                .map(KeyValue::text)
+                .toList();
+    }
+
+    private static void assertLease(Lease.Left lease, long grantedSeconds, String key) {
+        assertThat(lease.grantedTtl()).isEqualTo(grantedSeconds);
+        assertThat(lease.ttl()).isPositive();
+        assertThat(lease.keys()).containsExactly(ByteString.copyFromUtf8(key));
+    }
+}

@@ -1,0 +1,117 @@
+package io.jangada.server.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.server.etcd.state.Version;
+import io.jangada.server.support.FreePorts;
+import io.jangada.server.support.TestCertificates;
+import io.jangada.server.support.TestMember;
+import io.jangada.tls.Demands;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Trust;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/** HTTP/1 on the peer port. */
+public final class PeerPortTest {
+    @TempDir private Path folder;
+
+    /** Returns all that the member sends until it closes the connection. */
+    public static String exchange(int port, String request) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Offers both HTTP/2 and HTTP/1.1, as curl does, and presents the certificate {@code name}. */
+    public static String getVersion(TestCertificates certificates, @Nullable String name, int port)
+            throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                name == null
+                        ? null
+                        : new KeyManager[] {
+                            Identity.of(
+                                    certificates.file(name + ".crt"),
+                                    certificates.file(name + ".key"))
+                        },
+                new TrustManager[] {Trust.of(certificates.file("ca.crt"), null, Demands.NONE)},
+                null);
+        try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
+            return http.send(
+                            HttpRequest.newBuilder(
+                                            URI.create("https://127.0.0.1:" + port + "/version"))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .body();
+        }
+    }
+
+    @Test
+    void servesVersionAndMembers() throws Exception {
+        int port = FreePorts.free();
+        try (TestMember member = TestMember.launch(folder, List.of(port), 0)) {
+            member.awaitReady();
+
+            assertThat(member.http("GET", port, "/version?a=b").body())
+                    .isEqualTo(member.body("/version"));
+            HttpResponse<String> members = member.http("GET", port, "/members");
+            String expected =
+                    "[{'id':%s,'peerURLs':['http://127.0.0.1:%d'],'name':'m0','clientURLs':['http://127.0.0.1:9']}]\n"
+                            .formatted(
+                                    Long.toUnsignedString(member.replica().self().value()), port);
+            assertThat(members.body()).isEqualTo(expected.replace('\'', '"'));
+            assertThat(members.headers().firstValue("X-Etcd-Cluster-ID"))
+                    .hasValue(Long.toHexString(member.replica().clusterId()));
+            assertThat(member.http("POST", port, "/members").statusCode()).isEqualTo(405);
+            assertThat(member.http("GET", port, "/health").statusCode()).isEqualTo(404);
+            assertThat(exchange(port, "GET /version HTTP/1.0\r\n\r\n".repeat(3)))
+                    .containsOnlyOnce("200 OK");
+            assertThat(exchange(port, "GET /" + "a".repeat(1100))).startsWith("HTTP/1.1 400 ");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void closesUnfinishedRequest() throws Exception {
+        int port = FreePorts.free();
+        try (TestMember _ = TestMember.launch(folder, List.of(port), 0)) {
+            assertThat(exchange(port, "GET /version HTTP/1.1\r\n")).isEmpty();
+        }
+    }
+
+    @Test
+    void requiresAPeerCertificate(@TempDir Path data) throws Exception {
+        TestCertificates certificates = new TestCertificates(folder).member("db").client("alice");
+        int port = FreePorts.free();
+        try (TestMember _ = TestMember.start(data, certificates.secureSingleMemberFlags(port))) {
+            assertThat(getVersion(certificates, "db", port)).isEqualTo(Version.JSON);
+            assertThatThrownBy(() -> getVersion(certificates, "alice", port))
+                    .isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> getVersion(certificates, null, port))
+                    .isInstanceOf(IOException.class);
+            assertThat(exchange(port, "GET /version HTTP/1.1\r\n\r\n")).doesNotContain("HTTP");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.jangada.server.support;
+
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.http.EventLoops;
+import io.jangada.server.memory.CallMemory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+import javax.net.ssl.SSLSession;
+
+/** The context of a call that has no connection and never ends. */
+public final class FakeCallContext extends CallContext {
+    private @Nullable CallMemory callMemory;
+    private final ScheduledExecutorService loop = EventLoops.connections().next();
+
+    @Override
+    public ScheduledExecutorService eventLoop() {
+        return loop;
+    }
+
+    @Override
+    public Executor blockingExecutor() {
+        return task -> Thread.ofPlatform().daemon().start(task);
+    }
+
+    @Override
+    public synchronized CallMemory memory() {
+        if (callMemory == null) {
+            callMemory =
+                    new CallMemory(
+                            TestHttpServer.newAccount().newClient(), eventLoop(), 0, () -> false);
+        }
+        return callMemory;
+    }
+
+    @Override
+    public InetAddress clientAddress() {
+        return InetAddress.getLoopbackAddress();
+    }
+
+    @Override
+    public @Nullable SSLSession sslSession() {
+        return null;
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return false;
+    }
+
+    @Override
+    public void whenEnded(Runnable action) {}
+}

@@ -1,0 +1,251 @@
+package io.jangada.server.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.jangada.client.Client;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Node;
+import io.jangada.server.config.Flags;
+import io.jangada.server.config.MemberUrl;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.member.MemberServer;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** A complete member that runs in this JVM on free ports, by default as a cluster of one. */
+public final class TestMember implements AutoCloseable {
+    private final ServerConfig config;
+    private final MemberServer member;
+    private final InetSocketAddress address;
+    private final ManagedChannel channel;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private TestMember(ServerConfig config, MemberServer member) {
+        this.config = config;
+        this.member = member;
+        this.address = member.addresses().getFirst();
+        this.channel =
+                NettyChannelBuilder.forAddress(address)
+                        .usePlaintext()
+                        .userAgent("jangada-test")
+                        .maxInboundMessageSize(Integer.MAX_VALUE)
+                        .build();
+    }
+
+    /**
+     * Starts a member and waits until it is ready. If it is certain to reach the latest cluster
+     * version, this also {@linkplain #awaitLatestClusterVersion waits for that}.
+     */
+    public static TestMember start(Path directory, String... flags)
+            throws StartupException, IOException {
+        TestMember started = begin(arguments(directory, FreePorts.free(), flags));
+        started.member.awaitReady();
+        Replica replica = started.replica();
+        boolean isAlone = replica.memberView().members().all().size() == 1;
+        if (replica.clusterVersion() == ClusterVersion.LATEST
+                || (isAlone && replica.maxClusterVersion() == ClusterVersion.LATEST)) {
+            started.awaitLatestClusterVersion();
+        }
+        return started;
+    }
+
+    /** Starts one member of three. The others never start, so there is never a leader. */
+    public static TestMember startWithoutQuorum(Path directory, String... flags)
+            throws StartupException, IOException {
+        int port = FreePorts.free();
+        List<String> arguments = arguments(directory, port, flags);
+        arguments.add(
+                "--initial-cluster=default=http://127.0.0.1:%d,b=http://127.0.0.1:%d,c=http://127.0.0.1:%d"
+                        .formatted(port, FreePorts.free(), FreePorts.free()));
+        return begin(arguments);
+    }
+
+    /**
+     * Starts member {@code index} of a cluster with these peer ports, without waiting until it is
+     * ready.
+     */
+    public static TestMember launch(
+            Path parent, List<Integer> peerPorts, int index, String... flags)
+            throws StartupException {
+        List<String> cluster = new ArrayList<>();
+        for (int i = 0; i < peerPorts.size(); i++) {
+            cluster.add("m" + i + "=http://127.0.0.1:" + peerPorts.get(i));
+        }
+        List<String> arguments =
+                arguments(parent.resolve("m" + index), peerPorts.get(index), flags);
+        arguments.add("--name=m" + index);
+        arguments.add("--initial-cluster=" + String.join(",", cluster));
+        return begin(arguments);
+    }
+
+    public Replica replica() {
+        try {
+            Field replica = MemberServer.class.getDeclaredField("replica");
+            replica.setAccessible(true);
+            return (Replica) replica.get(member);
+        } catch (ReflectiveOperationException renamed) {
+            throw new LinkageError("the member has no field named replica", renamed);
+        }
+    }
+
+    /**
+     * On a busy machine, a new cluster raises its version only after it is ready. The member then
+     * moves its store to disk and publishes its quota in a log entry, and this waits for both. The
+     * first checkpoint may still follow.
+     */
+    public void awaitLatestClusterVersion() {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (replica().clusterVersion() < ClusterVersion.LATEST
+                || !replica().store().isOnDisk()
+                || !hasPublishedQuota()) {
+            assertThat(System.nanoTime()).as("the time to convert the store").isLessThan(end);
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    private boolean hasPublishedQuota() {
+        return replica()
+                .memberView()
+                .hasPublished(
+                        replica().self(),
+                        config.leaderPriority(),
+                        config.name(),
+                        MemberUrl.texts(config.advertiseClientUrls()),
+                        config.quotaBytes());
+    }
+
+    /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */
+    public void closeNode() throws ReflectiveOperationException {
+        Field node = MemberServer.class.getDeclaredField("node");
+        node.setAccessible(true);
+        ((Node<?>) node.get(member)).close();
+    }
+
+    public void awaitQuorumLost() {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (!replica().readiness().isQuorumLost()) {
+            assertThat(System.nanoTime()).as("the time to notice the lost quorum").isLessThan(end);
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    public void awaitReady() {
+        assertThat(member.awaitReady()).isTrue();
+    }
+
+    private static TestMember begin(List<String> arguments) throws StartupException {
+        ServerConfig config = ConfigLoader.load(Flags.read(arguments, Map.of()));
+        return new TestMember(
+                config,
+                MemberServer.start(
+                        config,
+                        (reason, cause) -> {
+                            throw new IllegalStateException(reason, cause);
+                        }));
+    }
+
+    public static List<String> arguments(Path directory, int peerPort, String... flags) {
+        String peer = "http://127.0.0.1:" + peerPort;
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                "--data-dir=" + directory,
+                                "--listen-client-urls=http://127.0.0.1:0",
+                                "--advertise-client-urls=http://127.0.0.1:9",
+                                "--listen-peer-urls=" + peer,
+                                "--initial-advertise-peer-urls=" + peer,
+                                "--initial-cluster=default=" + peer,
+                                "--heartbeat-interval=10",
+                                "--election-timeout=50"));
+        arguments.addAll(List.of(flags));
+        return arguments;
+    }
+
+    public ManagedChannel channel() {
+        return channel;
+    }
+
+    public InetSocketAddress address() {
+        return address;
+    }
+
+    public HttpResponse<String> http(String method, String path) throws Exception {
+        return http(method, address.getPort(), path);
+    }
+
+    public HttpResponse<String> http(String method, int port, String path) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    public String body(String path) throws Exception {
+        return http("GET", path).body();
+    }
+
+    public Client.Builder client() {
+        // The default of 5 s is too short for slow password hashes on a busy machine.
+        return Client.builder()
+                .endpoints(List.of("http://127.0.0.1:" + address.getPort()))
+                .timeout(Duration.ofMinutes(1));
+    }
+
+    /** Enables authentication, with the user root and the password "secret". */
+    public void enableAuth() {
+        try (Client client = client().build()) {
+            client.users().add("root", "secret");
+            client.users().grantRole("root", "root");
+            client.users().enable();
+        }
+    }
+
+    /** Stops the member, but leaves its clients open. */
+    public void stop() {
+        member.close();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+        http.shutdownNow();
+        try {
+            channel.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+        member.close();
+    }
+
+    /** Asserts that {@code call} fails with this status code and message. */
+    public static void assertRejected(Runnable call, Status.Code code, String text) {
+        StatusRuntimeException thrown =
+                catchThrowableOfType(StatusRuntimeException.class, call::run);
+        assertThat(thrown).isNotNull();
+        assertThat(thrown.getStatus().getCode()).isEqualTo(code);
+        assertThat(thrown.getStatus().getDescription()).isEqualTo(text);
+    }
+}
