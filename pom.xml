@@ -62,8 +62,6 @@
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.16.10</micrometer.version>
-    <!-- An extra directory of test sources. Modules that fuzz their decoders set it to the shared fuzzing helpers. -->
-    <more.test.sources>src/it/java</more.test.sources>
     <excluded.tests>long | slow | fuzz</excluded.tests>
     <!-- ./check tests core and adapter modules in parallel. A module whose tests depend on real time declares itself an adapter. -->
     <skip.adapters>false</skip.adapters>
@@ -233,7 +231,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>src/it/java</source><source>${more.test.sources}</source></sources>
+              <sources><source>src/it/java</source><source>../testing/src/test/java</source></sources>
             </configuration>
           </execution>
         </executions>

@@ -13,7 +13,6 @@
   <description>The key-value store as a replicated state machine.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <more.test.sources>../node/src/fuzz/java</more.test.sources>
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>node</artifactId></dependency>

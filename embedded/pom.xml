@@ -15,7 +15,6 @@
     <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
-    <more.test.sources>../node/src/fuzz/java</more.test.sources>
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>

@@ -13,7 +13,6 @@
   <description>The Raft library: runs one member with its write-ahead log, snapshots and the application's state machine.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <more.test.sources>../node/src/fuzz/java</more.test.sources>
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>raft</artifactId></dependency>

@@ -22,11 +22,11 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>words</id>
+            <id>trace-format</id>
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>src/words/java</source></sources>
+              <sources><source>src/trace/java</source></sources>
             </configuration>
           </execution>
         </executions>

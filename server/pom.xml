@@ -12,7 +12,6 @@
   <name>Jangada server</name>
   <description>The server process: etcd services, configuration, metrics, health.</description>
   <properties>
-    <more.test.sources>../node/src/fuzz/java</more.test.sources>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

@@ -40,11 +40,11 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>words</id>
+            <id>trace-format</id>
             <phase>generate-sources</phase>
             <goals><goal>add-source</goal></goals>
             <configuration>
-              <sources><source>../raft/src/words/java</source></sources>
+              <sources><source>../raft/src/trace/java</source></sources>
             </configuration>
           </execution>
         </executions>

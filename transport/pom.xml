@@ -13,7 +13,6 @@
   <description>The gRPC transport between members.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <more.test.sources>../node/src/fuzz/java</more.test.sources>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

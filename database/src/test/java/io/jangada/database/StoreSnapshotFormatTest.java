@@ -3,7 +3,6 @@ package io.jangada.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.fuzz.Fuzz;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
@@ -23,6 +22,7 @@ import io.jangada.kv.Value;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.jangada.raft;
 
 import io.jangada.raft.TestCluster.Envelope;
-import io.jangada.words.RaftTraceFormatter;
+import io.jangada.trace.RaftTraceFormatter;
 
 import java.util.ArrayList;
 import java.util.Arrays;

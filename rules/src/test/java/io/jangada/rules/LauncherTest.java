@@ -160,7 +160,7 @@ final class LauncherTest {
         assertThat(run("put", "a", "b").err()).contains("jangada: building");
 
         Path words =
-                Files.createDirectories(sandbox.tree().resolve("raft/src/words/java"))
+                Files.createDirectories(sandbox.tree().resolve("raft/src/trace/java"))
                         .resolve("Words.java");
         Files.writeString(words, "");
         Files.setLastModifiedTime(words, later());

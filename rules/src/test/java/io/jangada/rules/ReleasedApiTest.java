@@ -48,7 +48,7 @@ final class ReleasedApiTest {
     }
 
     private static boolean isPromised(String type) {
-        // The trace formatter in io.jangada.words is shipped only as a part of the simulator.
+        // The releases have the trace formatter of the simulator in io.jangada.words.
         boolean simulator =
                 type.startsWith("io.jangada.sim.") || type.startsWith("io.jangada.words.");
         return simulator ? SIMULATOR_API.matcher(type).matches() : !INTERNAL.matcher(type).find();

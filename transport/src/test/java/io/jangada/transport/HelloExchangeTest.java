@@ -3,8 +3,8 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
-import io.jangada.fuzz.Fuzz;
 import io.jangada.node.VersionSupport;
+import io.jangada.testing.Fuzz;
 import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.Tag;

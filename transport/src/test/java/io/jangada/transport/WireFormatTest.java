@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Metadata;
-import io.jangada.fuzz.Fuzz;
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
@@ -16,6 +15,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
+import io.jangada.testing.Fuzz;
 import io.jangada.transport.internal.wire.BootRuling;
 import io.jangada.transport.internal.wire.Boots;
 import io.jangada.transport.internal.wire.Hello;

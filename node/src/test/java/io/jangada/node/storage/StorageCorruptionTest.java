@@ -2,7 +2,7 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.fuzz.Fuzz;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

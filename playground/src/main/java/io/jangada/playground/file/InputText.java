@@ -4,7 +4,7 @@ import io.jangada.playground.timeline.Names;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
-import io.jangada.words.RaftTraceFormatter;
+import io.jangada.trace.RaftTraceFormatter;
 
 /** Puts the inputs of a core, and the messages that it sends, into words. */
 final class InputText {

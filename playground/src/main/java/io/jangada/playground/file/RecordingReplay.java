@@ -18,7 +18,7 @@ import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.check.Violation;
-import io.jangada.words.RaftTraceFormatter;
+import io.jangada.trace.RaftTraceFormatter;
 
 import org.jspecify.annotations.Nullable;
 

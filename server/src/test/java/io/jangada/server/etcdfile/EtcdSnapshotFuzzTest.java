@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 
-import io.jangada.fuzz.Fuzz;
 import io.jangada.server.bbolt.DamagedFileException;
 import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

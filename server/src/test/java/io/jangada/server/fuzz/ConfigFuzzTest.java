@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 
-import io.jangada.fuzz.Fuzz;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -15,8 +15,8 @@ import io.jangada.api.etcdserverpb.MemberRemoveRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.fuzz.Fuzz;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -24,8 +24,8 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
-import io.jangada.fuzz.Fuzz;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

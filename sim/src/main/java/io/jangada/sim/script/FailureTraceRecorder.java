@@ -14,7 +14,7 @@ import io.jangada.sim.script.FailureTrace.Sent;
 import io.jangada.sim.script.FailureTrace.Step;
 import io.jangada.sim.world.Witness;
 import io.jangada.sim.world.World;
-import io.jangada.words.RaftTraceFormatter;
+import io.jangada.trace.RaftTraceFormatter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.sim.check.Violation;
-import io.jangada.words.RaftTraceFormatter;
+import io.jangada.trace.RaftTraceFormatter;
 
 import org.jspecify.annotations.Nullable;
 

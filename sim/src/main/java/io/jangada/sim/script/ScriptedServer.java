@@ -14,7 +14,7 @@ import io.jangada.raft.Sizes;
 import io.jangada.raft.Start;
 import io.jangada.raft.Status;
 import io.jangada.sim.check.InvariantOracle;
-import io.jangada.words.RaftTraceFormatter;
+import io.jangada.trace.RaftTraceFormatter;
 
 import org.jspecify.annotations.Nullable;
 

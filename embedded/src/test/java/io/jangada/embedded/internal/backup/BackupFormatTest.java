@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.ClusterRecord;
 import io.jangada.embedded.internal.TransferRequest;
-import io.jangada.fuzz.Fuzz;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.Fuzz;
 import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Tag;

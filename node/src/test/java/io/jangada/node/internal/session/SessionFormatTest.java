@@ -3,10 +3,10 @@ package io.jangada.node.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.jangada.fuzz.Fuzz;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.raft.Bytes;
+import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

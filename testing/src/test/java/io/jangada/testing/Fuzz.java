@@ -1,4 +1,4 @@
-package io.jangada.fuzz;
+package io.jangada.testing;
 
 import java.time.Duration;
 import java.util.Arrays;

@@ -4,6 +4,6 @@
  * identically.
  */
 @NullMarked
-package io.jangada.words;
+package io.jangada.trace;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.jangada.words;
+package io.jangada.trace;
 
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
