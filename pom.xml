@@ -426,7 +426,7 @@
             <version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
-              <excludeArtifactId>embedded,micrometer,examples,bench,mutants,rules</excludeArtifactId>
+              <excludeArtifactId>micrometer,examples,bench,mutants,rules</excludeArtifactId>
               <includeProvidedScope>false</includeProvidedScope>
               <includeLicenseText>true</includeLicenseText>
               <outputFormat>json</outputFormat>

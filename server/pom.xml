@@ -26,6 +26,13 @@
         <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>embedded</artifactId>
+      <exclusions>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>

@@ -46,7 +46,7 @@ enum ProjectModule {
             case MICROMETER -> Set.of(EMBEDDED);
             case EXAMPLES -> Set.of(TRANSPORT, CLIENT);
             case CLIENT -> Set.of(API, TLS);
-            case SERVER -> Set.of(DATABASE, ROCKSDB, TRANSPORT, API, TLS, WEB);
+            case SERVER -> Set.of(DATABASE, ROCKSDB, EMBEDDED, API, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);
