@@ -1,0 +1,262 @@
+package io.jangada.server.member;
+
+import io.jangada.kv.Limits;
+import io.jangada.kv.Result;
+import io.jangada.node.LatencyListener;
+import io.jangada.node.Node;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Readiness;
+import io.jangada.node.Stop;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.console.ClusterStateReader;
+import io.jangada.server.console.PeerReports;
+import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.cluster.MemberChangeExecutor;
+import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
+import io.jangada.server.etcd.maintenance.BackupSettings;
+import io.jangada.server.etcd.maintenance.HealthService;
+import io.jangada.server.etcd.rpc.ServiceLimits;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.frontend.ClientFrontend;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.StateMemory;
+import io.jangada.server.metrics.DurationHistogram;
+import io.jangada.server.monitor.CertificateMetrics;
+import io.jangada.server.monitor.HealthEndpoints;
+import io.jangada.server.monitor.MemberMetrics;
+import io.jangada.server.monitor.MemoryMetrics;
+import io.jangada.server.monitor.PeerMetrics;
+import io.jangada.server.monitor.StoreMetrics;
+import io.jangada.transport.GrpcTransport;
+
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/** etcd's services on a running node, with the frontend that offers them to clients. */
+final class MemberServices implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(MemberServer.class.getName());
+    private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long NOT_READY_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final MemberState state;
+    private final Replica replica;
+    private final HealthService health = new HealthService();
+    private final Housekeeping housekeeping;
+    private final LeaseRenewalBatcher leaseRenewals;
+    private final Services services;
+    private final ClientFrontend frontend;
+    private volatile boolean ready;
+    private volatile boolean stopping;
+
+    /** What the services need of the member's Raft side. */
+    record RaftSide(
+            Node<Result> node,
+            Duration requestTimeout,
+            GrpcTransport transport,
+            PeerMetrics peerMetrics,
+            MemberChangeExecutor memberChanges,
+            BootGuard bootGuard) {}
+
+    /** Starts the services, which accept client connections on return. */
+    MemberServices(
+            ServerConfig config, MemberState state, Replica replica, RaftSide raft, Stop stop)
+            throws StartupException {
+        this.state = state;
+        this.replica = replica;
+        GrpcTransport transport = raft.transport();
+        housekeeping = new Housekeeping(config, state, replica, raft.node(), stop);
+        leaseRenewals =
+                new LeaseRenewalBatcher(
+                        replica,
+                        transport::ask,
+                        raft.requestTimeout(),
+                        Duration.ofMillis(config.electionMillis()));
+        PeerReports peerReports = new PeerReports(replica, transport::ask, System::nanoTime);
+        transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
+        services = services(config, raft);
+        DurationHistogram walWriteLatency = measureWalWrites(raft.node());
+        AdmissionController admission = new AdmissionController(replica::isBusy);
+        MemberMetrics metrics = metrics(config, admission, walWriteLatency, raft.peerMetrics());
+        try {
+            frontend =
+                    ClientFrontend.start(
+                            config,
+                            services,
+                            admission,
+                            new HealthEndpoints(replica, metrics).routes(),
+                            new ClusterStateReader.Sources(
+                                    peerReports,
+                                    state.timeline(),
+                                    walWriteLatency,
+                                    state.attributes()::name,
+                                    state.store().database()::auth));
+        } catch (StartupException refused) {
+            stopBackgroundWork();
+            throw refused;
+        }
+        housekeeping.start(() -> ready, this::followReadiness);
+    }
+
+    private Services services(ServerConfig config, RaftSide raft) {
+        MemoryAccount memory = state.memory();
+        ServerStateMachine machine = state.machine();
+        machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
+        return Services.of(
+                replica,
+                memory,
+                chargeState(memory, machine, replica),
+                machine.compactionProgress(),
+                raft.memberChanges(),
+                raft.bootGuard(),
+                new Limits(config.quotaBytes(), config.txnOpsMax()),
+                health,
+                state.watches(),
+                leaseRenewals,
+                new Services.AuthSettings(
+                        state.store().database()::auth,
+                        state.tokens(),
+                        config.bcryptCost(),
+                        config.security().commonNameIsUser(),
+                        config.security().secure(),
+                        config.security().statusRequiresLogin(),
+                        config.userRate()),
+                new ServiceLimits(
+                        config.receiveBytesMax(),
+                        config.watchProgressInterval(),
+                        Duration.ofMillis(config.electionMillis())),
+                new BackupSettings(
+                        config.backupFormat(),
+                        config.dataDir(),
+                        config.dataDir().resolve(DataDirectory.STORE)),
+                config.extensiveMetrics());
+    }
+
+    private MemberMetrics metrics(
+            ServerConfig config,
+            AdmissionController admission,
+            DurationHistogram walWriteLatency,
+            PeerMetrics peers) {
+        return new MemberMetrics(
+                replica,
+                admission,
+                walWriteLatency,
+                List.of(
+                        replica.counters()::write,
+                        state.watches()::write,
+                        peers::write,
+                        new StoreMetrics(state.store().database(), housekeeping.scrubber())::write,
+                        new CertificateMetrics(config.security())::write,
+                        new MemoryMetrics(
+                                        state.memory(),
+                                        () ->
+                                                replica.nodeMetrics().bufferedBytes()
+                                                        + peers.queuedBytes())
+                                ::write,
+                        services.callCounter()::write));
+    }
+
+    private static DurationHistogram measureWalWrites(Node<?> node) {
+        DurationHistogram latency = DurationHistogram.exponential(0.001, 14);
+        node.metrics()
+                .addLatencyListener(
+                        new LatencyListener() {
+                            @Override
+                            public void fsynced(long nanos) {
+                                latency.record(nanos);
+                            }
+                        });
+        return latency;
+    }
+
+    private static StateMemory chargeState(
+            MemoryAccount memory, ServerStateMachine machine, Replica replica) {
+        StateMemory state = new StateMemory(memory);
+        machine.chargeTo(state, replica.sessionStats());
+        String warning = state.describeExcess();
+        if (warning != null) {
+            LOG.log(Level.WARNING, warning);
+        }
+        return state;
+    }
+
+    /** See {@link MemberServer#awaitReady(Consumer)}. */
+    boolean awaitReady(Consumer<String> progress) {
+        long lastLogNanos = System.nanoTime();
+        while (!stopping) {
+            if (tryLinearizableRead()
+                    && housekeeping.publishAttributes()
+                    && replica.readiness().admitsCalls()) {
+                housekeeping.onCaughtUp();
+                state.tokens().markCaughtUp();
+                ready = true;
+                updateHealth();
+                LOG.log(Level.INFO, "ready to serve client requests");
+                return true;
+            }
+            if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
+                lastLogNanos = System.nanoTime();
+                Readiness readiness = replica.readiness().current();
+                String message =
+                        "not ready to serve client requests yet: "
+                                + (readiness.isReady()
+                                        ? "its name and client URLs are not published"
+                                        : readiness.reason());
+                LOG.log(Level.INFO, message);
+                progress.accept(message);
+            }
+            LockSupport.parkNanos(READY_POLL_NANOS);
+        }
+        return false;
+    }
+
+    private void followReadiness() {
+        if (!replica.readiness().admitsCalls()) {
+            services.abortCallsThatReadTheStore();
+        }
+        updateHealth();
+    }
+
+    private synchronized void updateHealth() {
+        health.setServing(ready && !stopping && replica.readiness().admitsCalls());
+    }
+
+    private boolean tryLinearizableRead() {
+        CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
+        replica.read(read::complete);
+        return read.join() instanceof ReadOutcome.Ready;
+    }
+
+    List<InetSocketAddress> addresses() {
+        return frontend.addresses();
+    }
+
+    /** Tells health checks that the member is stopping. Calls are served until {@link #close}. */
+    void announceStop() {
+        stopping = true;
+        updateHealth();
+    }
+
+    private void stopBackgroundWork() {
+        state.watches().close();
+        leaseRenewals.close();
+        housekeeping.close();
+    }
+
+    @Override
+    public void close() {
+        stopBackgroundWork();
+        frontend.close();
+    }
+}

@@ -1,0 +1,143 @@
+package io.jangada.server.member;
+
+import io.jangada.database.Commands;
+import io.jangada.database.DurableDatabase;
+import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.kv.Result;
+import io.jangada.node.Node;
+import io.jangada.node.storage.Manifest;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.ServerId;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.console.Timeline;
+import io.jangada.server.datadir.CorruptAlarmFile;
+import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.etcd.state.ClusterQuota;
+import io.jangada.server.etcd.state.MemberAttributes;
+import io.jangada.server.etcd.state.MemberView;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ServerCounters;
+import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.etcd.state.StoreEventLog;
+import io.jangada.server.etcd.state.TimeoutClassifier;
+import io.jangada.server.etcd.watch.WatchDispatcher;
+import io.jangada.server.memory.MemoryAccount;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiPredicate;
+
+/** The state machine of a member and everything that it feeds. It exists before the node starts. */
+record MemberState(
+        StoreDirectory store,
+        MemoryAccount memory,
+        MemberAttributes attributes,
+        ServerStateMachine machine,
+        WatchDispatcher watches,
+        AuthTokens tokens,
+        ServerCounters counters,
+        ClusterQuota quota,
+        StoreEventLog events,
+        Timeline timeline,
+        ConsistencyChecker checker,
+        Semaphore checkerWork,
+        long clusterId) {
+
+    static MemberState create(
+            ServerConfig config,
+            StoreDirectory store,
+            MemoryAccount memory,
+            MemberAttributes attributes,
+            Opening.Recovered storage) {
+        ServerId self = storage.identity().memberId();
+        DurableDatabase database = store.database();
+        WatchDispatcher watches =
+                new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
+        AuthTokens tokens =
+                new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
+        ServerCounters counters = new ServerCounters();
+        Manifest snapshot = storage.snapshot();
+        counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());
+        ClusterQuota quota =
+                new ClusterQuota(
+                        self,
+                        config.quotaBytes(),
+                        attributes,
+                        database::store,
+                        MemberHeap::inMemoryStoreHeapBytes);
+        StoreEventLog events =
+                new StoreEventLog(
+                        database::store,
+                        attributes,
+                        self,
+                        quota::effectiveBytes,
+                        storage.log().last(),
+                        storage.hardState().currentTerm());
+        CorruptAlarmFile alarmFile = new CorruptAlarmFile(config.dataDir());
+        ConsistencyChecker checker =
+                new ConsistencyChecker(
+                        self, config.consistencyChecks(), alarmFile.read(), System.nanoTime());
+        Semaphore checkerWork = new Semaphore(0);
+        ServerStateMachine machine =
+                new ServerStateMachine(
+                        database,
+                        attributes,
+                        tokens,
+                        counters,
+                        checker,
+                        checkerWork::release,
+                        () -> {
+                            MemberHeap.growIfStoreIsLarge(database.store());
+                            watches.onBatchApplied();
+                        },
+                        events);
+        machine.beforeRestoreIntoMemory(
+                () -> MemberHeap.grow("it has received a snapshot of cluster version 1"));
+        Timeline timeline = new Timeline(self, InstantSource.system());
+        machine.setSnapshotListener(timeline);
+        machine.readWatchPinFrom(watches::pinnedRevision);
+
+        return new MemberState(
+                store,
+                memory,
+                attributes,
+                machine,
+                watches,
+                tokens,
+                counters,
+                quota,
+                events,
+                timeline,
+                checker,
+                checkerWork,
+                storage.identity().clusterId());
+    }
+
+    /** Connects the state to the node that applies commands to it. */
+    Replica attach(
+            ServerConfig config,
+            Node<Result> node,
+            MemberView memberView,
+            BiPredicate<ServerId, Long> connected) {
+        node.addListener(timeline);
+        quota.readMembersFrom(node::members);
+        events.readTermFrom(() -> node.status().currentTerm());
+        return new Replica(
+                node,
+                store.database()::store,
+                memberView,
+                command -> Commands.encode(command, quota.effectiveBytes()),
+                new Replica.ReplicaSettings(
+                        quota::effectiveBytes,
+                        config.requestBytesMax(),
+                        config.readMode(),
+                        config.maxClusterVersion(),
+                        Duration.ofMillis(config.electionMillis())),
+                new TimeoutClassifier(() -> node.members().voters(), connected),
+                counters,
+                checker,
+                clusterId);
+    }
+}
