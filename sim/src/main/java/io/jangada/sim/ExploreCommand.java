@@ -1,11 +1,11 @@
 package io.jangada.sim;
 
-import io.jangada.sim.explore.ModelBounds;
-import io.jangada.sim.explore.ModelCheckResult;
-import io.jangada.sim.explore.ModelChecker;
 import io.jangada.sim.explore.ModelSizes;
-import io.jangada.sim.explore.MoveKind;
-import io.jangada.sim.explore.Reductions;
+import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.search.ModelCheckResult;
+import io.jangada.sim.explore.search.ModelChecker;
+import io.jangada.sim.explore.search.MoveKind;
+import io.jangada.sim.explore.search.Reductions;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.jangada.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.explore.ModelBounds;
 import io.jangada.sim.explore.ModelSizes;
+import io.jangada.sim.explore.model.ModelBounds;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,7 @@
 package io.jangada.sim.explore;
 
+import io.jangada.sim.explore.model.ModelBounds;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

@@ -1,0 +1,36 @@
+package io.jangada.sim.explore.invariant;
+
+import io.jangada.sim.explore.model.ClusterModelState;
+import io.jangada.sim.explore.model.PackedEntry;
+import io.jangada.sim.explore.model.ServerState;
+import io.jangada.sim.explore.model.ServerTransition;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks I8, the commit rule: a leader advances its commit index only to an entry of its own term
+ * that is durable on a majority. It needs both the transition and the cluster state that results
+ * from it.
+ */
+public final class CommitRuleInvariant {
+    public static final String NAME = "I8";
+
+    private CommitRuleInvariant() {}
+
+    public static @Nullable String check(ServerTransition transition, ClusterModelState cluster) {
+        ServerState after = transition.after();
+        if (!after.isLeader() || !transition.advancesCommit()) {
+            return null;
+        }
+        long entry = after.log[(int) after.commit - 1];
+        if (PackedEntry.term(entry) != after.term) {
+            return "leader %d of term %d commits up to index %d, an entry of term %d"
+                    .formatted(after.self, after.term, after.commit, PackedEntry.term(entry));
+        }
+        int disks = cluster.disksWith(after.log, (int) after.commit);
+        return disks >= cluster.quorum()
+                ? null
+                : "leader %d commits up to index %d, which is on %d disks"
+                        .formatted(after.self, after.commit, disks);
+    }
+}

@@ -1,0 +1,40 @@
+package io.jangada.sim.explore.model;
+
+/**
+ * An unpacked state of the whole model, which the invariants check: all servers and the history.
+ *
+ * @param servers indexed by id, from 1; must not be modified
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record ClusterModelState(ServerState[] servers, HistoryVariables history) {
+    public int quorum() {
+        return (servers.length - 1) / 2 + 1;
+    }
+
+    /**
+     * Returns the number of disks whose log starts with the first {@code count} entries of {@code
+     * log}.
+     */
+    public int disksWith(long[] log, int count) {
+        int disks = 0;
+        for (int server = 1; server < servers.length; server++) {
+            if (isPrefix(log, count, servers[server].disk.log())) {
+                disks++;
+            }
+        }
+        return disks;
+    }
+
+    /** Whether {@code whole} begins with the first {@code count} entries of {@code log}. */
+    public static boolean isPrefix(long[] log, int count, long[] whole) {
+        if (count > whole.length || count > log.length) {
+            return false;
+        }
+        for (int i = 0; i < count; i++) {
+            if (log[i] != whole[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

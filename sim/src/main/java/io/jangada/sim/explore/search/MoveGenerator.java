@@ -1,0 +1,324 @@
+package io.jangada.sim.explore.search;
+
+import io.jangada.raft.Message;
+import io.jangada.raft.Standing;
+import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.model.ModelMessage;
+import io.jangada.sim.explore.model.ServerState;
+import io.jangada.sim.explore.model.ServerTransition;
+
+/** Enumerates the moves that are enabled in a state, with the successor state of each. */
+final class MoveGenerator {
+    /** Receives one move. {@code next} is valid only during the call. */
+    interface Visitor {
+        /** Returns whether to continue. */
+        boolean visit(Move move, InternedTransition effect, PackedState next);
+    }
+
+    private final ModelBounds bounds;
+    private final Reductions reductions;
+    private final ServerTransitions servers;
+    private final InternTable<HistoryVariables> histories;
+    private final DeadMessageFilter dead;
+    private final Move move = new Move();
+    private final PackedState next;
+    private PackedState state;
+    private Visitor visitor;
+    private boolean running;
+
+    /** The move that led to the state; it lets independent moves be made in one order only. */
+    private final Move last = new Move();
+
+    MoveGenerator(
+            ModelBounds bounds,
+            Reductions reductions,
+            ServerTransitions servers,
+            InternTable<HistoryVariables> histories) {
+        this.bounds = bounds;
+        this.reductions = reductions;
+        this.servers = servers;
+        this.histories = histories;
+        dead = new DeadMessageFilter(bounds.terms(), reductions.hearsay());
+        next = new PackedState(bounds.servers());
+        state = next;
+        visitor = (move, effect, unusedNext) -> false;
+    }
+
+    PackedState initial() {
+        PackedState initial = new PackedState(bounds.servers());
+        for (int server = 1; server <= bounds.servers(); server++) {
+            initial.serverState(server, servers.initialState(server));
+        }
+        initial.history(histories.intern(HistoryVariables.empty(bounds.servers(), bounds.terms())));
+        return initial;
+    }
+
+    /** Passes every move from state {@code from} to {@code to}, in a deterministic order. */
+    void forEachMove(PackedState from, Move incoming, Visitor to) {
+        state = from;
+        last.set(incoming);
+        visitor = to;
+        running = true;
+        move.ordinal = 0;
+        for (int server = 1; server <= bounds.servers() && running; server++) {
+            serverMoves(server, servers.states.value(state.serverState(server)));
+        }
+        for (int i = state.messagesStart(); i < state.size && running; i++) {
+            messageMoves(state.numbers[i]);
+        }
+    }
+
+    private void serverMoves(int server, ServerState serverState) {
+        if (serverState.canSave) {
+            localMove(MoveKind.SAVE, server, ServerTransitions.SAVE);
+        }
+        if (serverState.disk.canForce()) {
+            localMove(MoveKind.FORCE, server, ServerTransitions.FORCE);
+        }
+        if (reductions.hearsay()) {
+            learnTermMoves(server, serverState);
+        }
+        if (serverState.isLeader()) {
+            leaderMoves(server);
+        } else {
+            if (serverState.term < bounds.terms()) {
+                localMove(MoveKind.ELAPSE, server, ServerTransitions.ELAPSE);
+            }
+            if (serverState.leaderHeard) {
+                localMove(MoveKind.SILENCE, server, ServerTransitions.SILENT);
+            }
+        }
+        if (serverState.role != Standing.FOLLOWER
+                && state.used(PackedState.HEARTBEATS) < bounds.heartbeats()) {
+            localMove(MoveKind.HEARTBEAT, server, ServerTransitions.HEARTBEAT);
+        }
+        if (state.used(PackedState.CRASHES) < bounds.crashes()) {
+            for (int way = 0; way < serverState.crashOutcomeCount; way++) {
+                localMove(MoveKind.CRASH, server, ServerTransitions.CRASH + way);
+            }
+        }
+    }
+
+    /** The server may learn any higher term that is durable on some server. */
+    private void learnTermMoves(int server, ServerState serverState) {
+        long latest = 0;
+        for (int other = 1; other <= bounds.servers(); other++) {
+            latest = Math.max(latest, servers.states.value(state.serverState(other)).disk.term());
+        }
+        for (int term = (int) serverState.term + 1; term <= latest; term++) {
+            localMove(MoveKind.HEARSAY, server, ServerTransitions.HEARSAY + term);
+        }
+    }
+
+    private void leaderMoves(int server) {
+        // In the last term, a leader that stays can do everything that one that steps down can.
+        if (bounds.servers() > 1
+                && servers.states.value(state.serverState(server)).term < bounds.terms()) {
+            localMove(MoveKind.STEP_DOWN, server, ServerTransitions.QUORUM_SILENT);
+        }
+        int proposed = state.used(PackedState.ENTRIES);
+        if (proposed < bounds.entries()) {
+            localMove(MoveKind.PROPOSE, server, ServerTransitions.PROPOSE + proposed);
+        }
+        for (int peer = 1; peer <= bounds.servers(); peer++) {
+            if (state.isBroken(server, peer)) {
+                localMove(MoveKind.LOST, server, ServerTransitions.LOST + peer);
+            }
+        }
+    }
+
+    private void localMove(MoveKind kind, int server, int event) {
+        tryMove(kind, server, event, -1);
+    }
+
+    private void messageMoves(int number) {
+        ModelMessage message = servers.messages.value(number);
+        int event = ServerTransitions.MESSAGE + number;
+        tryMove(MoveKind.DELIVER, message.to(), event, number);
+        boolean redeliverable = reductions.votes() && isAboutVotes(number);
+        if (!redeliverable && state.used(PackedState.DUPLICATES) < bounds.duplicates()) {
+            tryMove(MoveKind.DUPLICATE, message.to(), event, number);
+        }
+        boolean senderLeads = servers.states.value(state.serverState(message.from())).isLeader();
+        if (senderLeads && state.used(PackedState.DROPS) < bounds.drops()) {
+            drop(message, number);
+        }
+    }
+
+    private void tryMove(MoveKind kind, int server, int event, int message) {
+        if (!running) {
+            return;
+        }
+        InternedTransition effect = servers.effect(state.serverState(server), event);
+        if (effect.idle() && reductions.idle() && kind != MoveKind.CRASH && kind != MoveKind.LOST) {
+            return;
+        }
+        if (reductions.prompt() && canDefer(kind, state.serverState(server), event, effect)) {
+            return;
+        }
+        move.set(kind, server, event, message < 0 ? 0 : servers.messages.value(message).from());
+        move.rank = message < 0 ? event : ServerTransitions.MESSAGE + servers.content(message);
+        move.ordinal++;
+        if (reductions.independence() && move.isRedundantAfter(last)) {
+            return;
+        }
+        next.set(state);
+        next.serverState(server, effect.next());
+        if (kind == MoveKind.DELIVER && !(reductions.votes() && isAboutVotes(message))) {
+            next.removeMessage(message);
+        }
+        countAgainstBounds(kind, message);
+        updateConnections(kind, server, event, effect);
+        updateHistory(effect);
+        for (int sent : effect.sent()) {
+            next.addMessage(sent);
+        }
+        removeDeadMessages(server);
+        running = visitor.visit(move, effect, next);
+    }
+
+    private boolean isAboutVotes(int message) {
+        return switch (servers.messages.value(message).message()) {
+            case Message.PreVote ignored -> true;
+            case Message.PreVoteReply ignored -> true;
+            case Message.RequestVote ignored -> true;
+            case Message.RequestVoteReply ignored -> true;
+            default -> false;
+        };
+    }
+
+    /**
+     * Returns whether the event can be deferred until the server's hard state is durable: it sends
+     * nothing, and both orders end in the same state.
+     */
+    private boolean canDefer(MoveKind kind, int serverState, int event, InternedTransition effect) {
+        if (kind == MoveKind.SAVE
+                || kind == MoveKind.CRASH
+                || effect.sent().length > 0
+                || effect.violation() != null
+                || !servers.states.value(serverState).canSave) {
+            return false;
+        }
+        InternedTransition saved = servers.effect(serverState, ServerTransitions.SAVE);
+        InternedTransition late = servers.effect(saved.next(), event);
+        InternedTransition early = servers.effect(effect.next(), ServerTransitions.SAVE);
+        return late.next() == early.next()
+                && late.violation() == null
+                && early.violation() == null
+                && covers(saved.sent(), late.sent(), early.sent());
+    }
+
+    private static boolean covers(int[] some, int[] others, int[] all) {
+        for (int message : all) {
+            if (!contains(some, message) && !contains(others, message)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean contains(int[] messages, int message) {
+        for (int each : messages) {
+            if (each == message) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void drop(ModelMessage message, int number) {
+        if (!running || (reductions.idle() && state.isBroken(message.from(), message.to()))) {
+            return;
+        }
+        move.set(MoveKind.DROP, message.from(), ServerTransitions.MESSAGE + number, message.from());
+        move.ordinal++;
+        next.set(state);
+        next.removeMessage(number);
+        next.use(PackedState.DROPS);
+        next.markBroken(message.from(), message.to());
+        int serverState = state.serverState(message.from());
+        running =
+                visitor.visit(
+                        move,
+                        new InternedTransition(serverState, new int[0], false, null, null),
+                        next);
+    }
+
+    private void countAgainstBounds(MoveKind kind, int message) {
+        switch (kind) {
+            case PROPOSE -> next.use(PackedState.ENTRIES);
+            case CRASH -> next.use(PackedState.CRASHES);
+            case DUPLICATE -> next.use(PackedState.DUPLICATES);
+            default -> {}
+        }
+        if (message >= 0 && isHeartbeat(message)) {
+            next.use(PackedState.HEARTBEATS);
+        }
+    }
+
+    private boolean isHeartbeat(int message) {
+        Message content = servers.messages.value(message).message();
+        return content instanceof Message.Heartbeat
+                || (content instanceof Message.AppendEntries append && append.entries().isEmpty());
+    }
+
+    /**
+     * Tracks pending connection-loss notifications. A crash creates one for each leader, and a
+     * server that stops leading has none.
+     */
+    private void updateConnections(
+            MoveKind kind, int server, int event, InternedTransition effect) {
+        if (kind == MoveKind.LOST) {
+            next.clearBroken(server, event - ServerTransitions.LOST);
+        }
+        if (kind == MoveKind.CRASH) {
+            for (int other = 1; other <= bounds.servers(); other++) {
+                if (other != server && servers.states.value(next.serverState(other)).isLeader()) {
+                    next.markBroken(other, server);
+                }
+            }
+        }
+        if (next.brokenConnections() != 0 && !servers.states.value(effect.next()).isLeader()) {
+            for (int peer = 1; peer <= bounds.servers(); peer++) {
+                next.clearBroken(server, peer);
+            }
+        }
+    }
+
+    private void updateHistory(InternedTransition effect) {
+        ServerTransition turn = effect.forHistory();
+        if (turn != null) {
+            long durableTerm = Long.MAX_VALUE;
+            for (int server = 1; server <= bounds.servers(); server++) {
+                long term = servers.states.value(next.serverState(server)).disk.term();
+                durableTerm = Math.min(durableTerm, term);
+            }
+            HistoryVariables history = histories.value(next.history());
+            next.history(histories.intern(history.after(turn, durableTerm)));
+        }
+    }
+
+    /** Removes the messages that no move can use any more, after an event at {@code server}. */
+    private void removeDeadMessages(int server) {
+        boolean full = next.used(PackedState.HEARTBEATS) >= bounds.heartbeats();
+        int kept = next.messagesStart();
+        for (int i = kept; i < next.size; i++) {
+            int number = next.numbers[i];
+            if (!(full && isHeartbeat(number)) && !(reductions.dead() && isDead(number, server))) {
+                next.numbers[kept++] = number;
+            }
+        }
+        next.size = kept;
+    }
+
+    private boolean isDead(int number, int server) {
+        ModelMessage message = servers.messages.value(number);
+        if (message.from() != server && message.to() != server) {
+            return false;
+        }
+        ServerState from = servers.states.value(next.serverState(message.from()));
+        ServerState to = servers.states.value(next.serverState(message.to()));
+        return dead.isDead(message, from, to);
+    }
+}

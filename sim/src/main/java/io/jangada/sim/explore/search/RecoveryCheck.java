@@ -1,0 +1,186 @@
+package io.jangada.sim.explore.search;
+
+import io.jangada.raft.Standing;
+import io.jangada.sim.explore.invariant.ModelViolation;
+import io.jangada.sim.explore.model.ClusterModelState;
+import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.ServerState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that a state is not a dead end: once faults stop, a leader is elected, it has every
+ * committed entry, and all servers commit its whole log. Runs one fixed, fair continuation in which
+ * every write becomes durable, every message arrives and the servers time out in turn.
+ */
+final class RecoveryCheck {
+    static final String NAME = "healing";
+    private static final int ROUNDS_PER_SERVER = 4;
+    private static final int DELIVERIES_MAX = 5000;
+
+    private final ServerTransitions servers;
+    private final InternTable<HistoryVariables> histories;
+    private final int count;
+    private final int[] serverStates;
+    private final ArrayDeque<Integer> inFlight = new ArrayDeque<>();
+    private @Nullable ModelViolation failure;
+
+    /** One event of the continuation, with the interned state that the server had before it. */
+    record Event(int server, int serverState, int event) {}
+
+    private final List<Event> events = new ArrayList<>();
+
+    RecoveryCheck(ServerTransitions servers, InternTable<HistoryVariables> histories, int count) {
+        this.servers = servers;
+        this.histories = histories;
+        this.count = count;
+        serverStates = new int[count + 1];
+    }
+
+    /** Returns the events of the most recent continuation. */
+    List<Event> events() {
+        return List.copyOf(events);
+    }
+
+    /**
+     * Runs the continuation from {@code state} and returns the violation, or null if it recovers.
+     */
+    @Nullable ModelViolation check(PackedState state) {
+        failure = null;
+        events.clear();
+        inFlight.clear();
+        for (int server = 1; server <= count; server++) {
+            serverStates[server] = state.serverState(server);
+        }
+        for (int i = state.messagesStart(); i < state.size; i++) {
+            inFlight.add(state.numbers[i]);
+        }
+        for (int server = 1; server <= count; server++) {
+            for (int peer = 1; peer <= count; peer++) {
+                if (state.isBroken(server, peer)) {
+                    applyEvent(server, ServerTransitions.LOST + peer);
+                }
+            }
+            persistAll(server);
+        }
+        deliverAll();
+        long[] committed = histories.value(state.history()).committed;
+        for (int round = 0; round < ROUNDS_PER_SERVER * count && failure == null; round++) {
+            heartbeats();
+            if (failure == null && hasRecovered(committed)) {
+                return null;
+            }
+            timeOut(1 + round % count);
+        }
+        fail("a fault-free continuation does not elect a leader that all servers follow");
+        return failure;
+    }
+
+    private void heartbeats() {
+        for (int server = 1; server <= count && failure == null; server++) {
+            if (server(server).isLeader()) {
+                applyEvent(server, ServerTransitions.HEARTBEAT);
+            }
+        }
+        deliverAll();
+    }
+
+    private void timeOut(int candidate) {
+        for (int server = 1; server <= count && failure == null; server++) {
+            applyEvent(server, ServerTransitions.SILENT);
+        }
+        if (failure == null && !server(candidate).isLeader()) {
+            applyEvent(candidate, ServerTransitions.ELAPSE);
+        }
+        deliverAll();
+    }
+
+    private void deliverAll() {
+        for (int i = 0; i < DELIVERIES_MAX && failure == null; i++) {
+            Integer message = inFlight.poll();
+            if (message == null) {
+                return;
+            }
+            applyEvent(servers.messages.value(message).to(), ServerTransitions.MESSAGE + message);
+        }
+        fail("the servers never stop exchanging messages");
+    }
+
+    private void applyEvent(int server, int event) {
+        step(server, event);
+        persistAll(server);
+    }
+
+    private void persistAll(int server) {
+        while (failure == null && !server(server).disk.pending().isEmpty()) {
+            step(
+                    server,
+                    server(server).disk.canSave()
+                            ? ServerTransitions.SAVE
+                            : ServerTransitions.FORCE);
+        }
+    }
+
+    private void step(int server, int event) {
+        events.add(new Event(server, serverStates[server], event));
+        InternedTransition effect = servers.effect(serverStates[server], event);
+        ModelViolation broken = effect.violation();
+        if (broken != null) {
+            failure =
+                    new ModelViolation(
+                            broken.invariant(),
+                            broken.description() + ", during the fault-free continuation");
+            return;
+        }
+        serverStates[server] = effect.next();
+        for (int message : effect.sent()) {
+            inFlight.add(message);
+        }
+    }
+
+    private void fail(String description) {
+        if (failure == null) {
+            failure = new ModelViolation(NAME, description);
+        }
+    }
+
+    private ServerState server(int server) {
+        return servers.states.value(serverStates[server]);
+    }
+
+    private boolean hasRecovered(long[] committed) {
+        ServerState leader = null;
+        for (int server = 1; server <= count; server++) {
+            ServerState each = server(server);
+            if (each.role == Standing.LEADER) {
+                if (leader != null) {
+                    return false;
+                }
+                leader = each;
+            }
+        }
+        return leader != null
+                && ClusterModelState.isPrefix(committed, committed.length, leader.log)
+                && allFollow(leader);
+    }
+
+    private boolean allFollow(ServerState leader) {
+        for (int server = 1; server <= count; server++) {
+            ServerState each = server(server);
+            boolean same =
+                    each.term == leader.term
+                            && each.commit == leader.log.length
+                            && each.log.length == leader.log.length
+                            && ClusterModelState.isPrefix(
+                                    leader.log, leader.log.length, each.disk.log());
+            if (!same) {
+                return false;
+            }
+        }
+        return true;
+    }
+}
