@@ -1,6 +1,6 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.driver.FollowerTracker;
+import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
 

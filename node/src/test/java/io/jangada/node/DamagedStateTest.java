@@ -5,7 +5,7 @@ import static io.jangada.node.DurableCounter.READS_DAMAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.repair.RepairCodec;
+import io.jangada.node.internal.wire.RepairCodec;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
 

@@ -3,7 +3,7 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.driver.MembershipChanges;
+import io.jangada.node.internal.membership.MembershipChanges;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;

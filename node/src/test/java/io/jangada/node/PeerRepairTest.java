@@ -3,7 +3,7 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.repair.RepairCodec;
+import io.jangada.node.internal.wire.RepairCodec;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;

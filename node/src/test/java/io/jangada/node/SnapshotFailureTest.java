@@ -143,7 +143,7 @@ class SnapshotFailureTest extends DurableClusterTestBase {
 
     @Test
     void warningGivesTheCauseOnce() {
-        Logger log = Logger.getLogger("io.jangada.node.internal.driver.SnapshotCoordinator");
+        Logger log = Logger.getLogger("io.jangada.node.internal.snapshot.SnapshotCoordinator");
         List<String> lines = new ArrayList<>();
         log.setFilter(line -> lines.add(new SimpleFormatter().format(line)));
         try {

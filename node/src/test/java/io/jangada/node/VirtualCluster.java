@@ -1,7 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.boot.BootGuard;
-import io.jangada.node.internal.progress.ProgressCodec;
+import io.jangada.node.internal.wire.ProgressCodec;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;

@@ -1,8 +1,8 @@
 package io.jangada.playground.cluster;
 
 import io.jangada.node.Config;
-import io.jangada.node.internal.driver.LeaderFailureDetector;
-import io.jangada.node.internal.driver.LeaseWaiver;
+import io.jangada.node.internal.protocol.LeaderFailureDetector;
+import io.jangada.node.internal.protocol.LeaseWaiver;
 import io.jangada.node.storage.Payload;
 import io.jangada.playground.timeline.Event.Tone;
 import io.jangada.playground.timeline.LogView;

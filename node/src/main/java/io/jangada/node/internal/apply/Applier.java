@@ -21,7 +21,6 @@ import io.jangada.node.internal.session.MissingCodecException;
 import io.jangada.node.internal.session.SessionApplier;
 import io.jangada.node.internal.session.SessionCommand;
 import io.jangada.node.internal.session.SessionReply;
-import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;

@@ -7,7 +7,6 @@ import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
-import io.jangada.node.internal.snapshot.SnapshotGuard;
 
 import org.jspecify.annotations.Nullable;
 

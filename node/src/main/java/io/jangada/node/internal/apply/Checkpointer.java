@@ -5,7 +5,6 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
-import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

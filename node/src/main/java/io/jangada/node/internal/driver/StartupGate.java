@@ -1,6 +1,7 @@
 package io.jangada.node.internal.driver;
 
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.internal.membership.VersionTracker;
 
 import java.util.concurrent.CompletableFuture;
 

@@ -1,9 +1,10 @@
 package io.jangada.node.internal.progress;
 
-import io.jangada.node.internal.progress.ProgressMessage.Report;
-import io.jangada.node.internal.progress.ProgressMessage.Request;
-import io.jangada.node.internal.progress.ProgressMessage.Response;
-import io.jangada.node.internal.progress.ProgressMessage.Unsupported;
+import io.jangada.node.internal.wire.ProgressMessage;
+import io.jangada.node.internal.wire.ProgressMessage.Report;
+import io.jangada.node.internal.wire.ProgressMessage.Request;
+import io.jangada.node.internal.wire.ProgressMessage.Response;
+import io.jangada.node.internal.wire.ProgressMessage.Unsupported;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;

@@ -8,7 +8,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.internal.repair.RepairMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;

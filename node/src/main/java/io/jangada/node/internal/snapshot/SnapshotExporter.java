@@ -2,6 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.Image;
 import io.jangada.node.SeekableImage;
+import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Manifest;

@@ -4,6 +4,7 @@ import io.jangada.node.Clock;
 import io.jangada.node.Image;
 import io.jangada.node.Part;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.storage.Manifest;

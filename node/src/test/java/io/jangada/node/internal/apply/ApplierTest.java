@@ -14,7 +14,6 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.SessionCommand;
-import io.jangada.node.internal.snapshot.SnapshotGuard;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;

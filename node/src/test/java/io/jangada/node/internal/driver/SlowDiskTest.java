@@ -8,6 +8,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.VirtualCluster;
 import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.internal.leadership.SlowDiskDetector;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;

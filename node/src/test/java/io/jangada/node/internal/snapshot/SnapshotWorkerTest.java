@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.HeapDisk;
 import io.jangada.node.Image;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.storage.Identity;

@@ -1,0 +1,212 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.Config;
+import io.jangada.node.internal.protocol.DamagedEntries;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Check;
+import io.jangada.raft.Entries;
+
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Passes committed entries to the applier, with at most {@link Config#applyBytesMax} outstanding.
+ * Entries that are not in the WAL's cache, as after a restart, are read from disk. Owned by the
+ * driver.
+ */
+public final class CommitDispatcher<R> {
+    private static final int BATCH_ENTRIES_MAX = 1024;
+    private static final long BATCH_BYTES_MAX = 1 << 20;
+
+    private final Journal journal;
+    private final Applier<R> applier;
+    private final DriverInbox inbox;
+    private final Config config;
+    private final LongUnaryOperator termAt;
+    private volatile long commitIndex;
+    private long dispatchedIndex;
+    private long unappliedBytes;
+    private boolean fetching;
+
+    private final DamagedEntries damaged;
+
+    /** {@link DamagedEntries#reports} when the latest disk read began. */
+    private long damageReportsAtFetch;
+
+    /** Whether the state machine lacks the state that the next entry applies to. */
+    private boolean paused;
+
+    /** Whether the state machine has to stay behind a snapshot that will replace its state. */
+    private boolean held;
+
+    /**
+     * The number of snapshots that have replaced log entries. It identifies outdated disk reads.
+     */
+    private volatile long restoreCount;
+
+    /** Starts after {@code index}; the applier receives everything up to there as a snapshot. */
+    public CommitDispatcher(
+            Journal journal,
+            Applier<R> applier,
+            DriverInbox inbox,
+            Config config,
+            LongUnaryOperator termAt,
+            DamagedEntries damaged,
+            long index) {
+        this.damaged = damaged;
+        this.termAt = termAt;
+        this.commitIndex = index;
+        this.dispatchedIndex = index;
+        this.journal = journal;
+        this.applier = applier;
+        this.inbox = inbox;
+        this.config = config;
+    }
+
+    public void commit(long index) {
+        Check.that(index >= commitIndex, "the commit index decreased");
+        commitIndex = index;
+    }
+
+    /** Called when a snapshot replaces all entries up to {@code index}. */
+    public void onRestored(long index) {
+        paused = false;
+        commitIndex = Math.max(commitIndex(), index);
+        dispatchedIndex = index;
+        restoreCount = restoreCount() + 1;
+        fetching = false;
+    }
+
+    /**
+     * Passes nothing on until a snapshot is restored. The entries up to {@code index} are
+     * committed.
+     */
+    public void awaitRestore(long index) {
+        paused = true;
+        commitIndex = index;
+        dispatchedIndex = index;
+    }
+
+    public void setHeld(boolean hold) {
+        held = hold;
+    }
+
+    /** The last index that the applier was given, as an entry or in a snapshot. */
+    public long dispatchedIndex() {
+        return dispatchedIndex;
+    }
+
+    public long restoreCount() {
+        return restoreCount;
+    }
+
+    public void onApplied(long bytes) {
+        unappliedBytes -= bytes;
+    }
+
+    /**
+     * Passes on as many committed entries as the limit allows. Entries that are not durable yet are
+     * always cached, and only durable ones may be read from disk: the files may still hold an older
+     * entry at an index whose committed entry has not been written yet.
+     */
+    public void dispatch(long durableIndex) {
+        while (!fetching
+                && !paused
+                && !held
+                && dispatchedIndex < commitIndex
+                && unappliedBytes < config.applyBytesMax()) {
+            long first = dispatchedIndex + 1;
+            long known = first <= durableIndex ? Math.min(commitIndex, durableIndex) : commitIndex;
+            long last = Math.min(known, dispatchedIndex + BATCH_ENTRIES_MAX);
+            List<Payload> cached = journal.cached(first, last);
+            if (cached != null) {
+                passToApplier(first, firstBatchOf(cached));
+            } else if (first > durableIndex || damaged.get(first) != null || !fetch(first, last)) {
+                break;
+            }
+        }
+    }
+
+    public boolean holdsEntriesBack() {
+        return dispatchedIndex < commitIndex;
+    }
+
+    /** The applier's queue keeps entries after the cache has evicted them. */
+    private static List<Payload> firstBatchOf(List<Payload> payloads) {
+        long bytes = 0;
+        for (int count = 0; count < payloads.size(); count++) {
+            if (bytes >= BATCH_BYTES_MAX) {
+                return List.copyOf(payloads.subList(0, count));
+            }
+            bytes += payloads.get(count).size();
+        }
+        return payloads;
+    }
+
+    /**
+     * Starts a disk read. Returns false if too many reads are in progress; the next turn retries.
+     */
+    private boolean fetch(long first, long last) {
+        long before = restoreCount;
+        damageReportsAtFetch = damaged.reports();
+        fetching =
+                journal.fetch(
+                        first,
+                        last,
+                        Math.min(BATCH_BYTES_MAX, config.applyBytesMax()),
+                        (read, found) -> inbox.report(fetchedToApply(before, first, read, found)));
+        return fetching;
+    }
+
+    private static DriverInbox.Event fetchedToApply(
+            long restoreCount, long first, Entries read, List<Payload> found) {
+        return new DriverInbox.FetchedToApply(restoreCount, first, read, found);
+    }
+
+    /**
+     * Passes on entries that were read from disk, after checking their terms against the core's
+     * log.
+     */
+    public void onFetched(DriverInbox.FetchedToApply event) {
+        if (event.restoreCount() != restoreCount) {
+            return;
+        }
+        if (event.found().isEmpty() && damaged.reports() != damageReportsAtFetch) {
+            fetching = false; // The entry is read again once it is repaired.
+            return;
+        }
+        Entries read = event.read();
+        Check.that(
+                !event.found().isEmpty(),
+                "the write-ahead log lacks the committed entry at index " + event.first());
+        for (long index = read.first(); index <= read.last(); index++) {
+            Check.that(
+                    read.term(index) == termAt.applyAsLong(index),
+                    "an entry read from disk has a different term than the committed entry");
+        }
+        fetching = false;
+        passToApplier(read.first(), event.found());
+    }
+
+    private void passToApplier(long first, List<Payload> payloads) {
+        Check.that(
+                first == dispatchedIndex + 1,
+                "entries were passed to the applier out of order or twice");
+        dispatchedIndex += payloads.size();
+        for (Payload payload : payloads) {
+            unappliedBytes += payload.size();
+        }
+        applier.apply(first, payloads, termAt);
+    }
+
+    /** The payload bytes that were passed to the applier and are not applied yet. */
+    public long unappliedBytes() {
+        return unappliedBytes;
+    }
+
+    public long commitIndex() {
+        return commitIndex;
+    }
+}

@@ -1,0 +1,95 @@
+package io.jangada.node.internal.leadership;
+
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+import io.jangada.raft.Timeouts;
+
+/**
+ * Detects a slow or stuck disk and keeps its member from leading. Such a leader still sends
+ * heartbeats, so no follower would depose it, yet it blocks all writes once its disk queue is full.
+ *
+ * <p>A leader transfers leadership when a write has taken half an election timeout, and steps down
+ * unilaterally after two election timeouts. Both apply only if the other members have meanwhile
+ * committed everything that the log held when the write began. A leader therefore stays if its disk
+ * is no worse than the others', or if nothing can be committed without it.
+ *
+ * <p>A follower with a slow disk waits longer before it campaigns, because persisting its own vote
+ * would be slow too. It does not wait forever: a cluster in which all disks are slow still needs a
+ * leader. Owned by the driver.
+ */
+public final class SlowDiskDetector implements Timeouts {
+    /** A disk counts as slow for this many election timeouts after its last slow write. */
+    private static final int SLOW_FOR_ELECTION_TIMEOUTS = 4;
+
+    private final Timeouts random;
+    private final long electionTimeoutNanos;
+    private long lastTickNanos;
+    private long slowAtNanos;
+    private boolean everSlow;
+
+    /**
+     * When the oldest write in progress began; the next field has the last log index at that time.
+     */
+    private long writeStartNanos;
+
+    private long lastIndexAtWriteStart;
+    private boolean isLeader;
+    private boolean behind;
+    private boolean stuck;
+
+    public SlowDiskDetector(Timeouts random, long electionTimeoutNanos) {
+        this.random = random;
+        this.electionTimeoutNanos = electionTimeoutNanos;
+    }
+
+    /**
+     * Called at every tick.
+     *
+     * @param writeAgeNanos the age of the oldest write in progress
+     */
+    public void update(long nowNanos, long writeAgeNanos, Status status) {
+        lastTickNanos = nowNanos;
+        boolean slow = writeAgeNanos >= electionTimeoutNanos / 2;
+        if (slow) {
+            slowAtNanos = lastTickNanos;
+            everSlow = true;
+        }
+        if (nowNanos - writeAgeNanos != writeStartNanos) {
+            writeStartNanos = nowNanos - writeAgeNanos;
+            lastIndexAtWriteStart = status.lastLogIndex();
+        }
+        boolean committedWithoutUs =
+                status.durableIndex() < lastIndexAtWriteStart
+                        && lastIndexAtWriteStart <= status.commitIndex();
+        behind = slow && committedWithoutUs;
+        boolean leader = status.role() == Standing.LEADER;
+        stuck = leader && committedWithoutUs && writeAgeNanos >= 2 * electionTimeoutNanos;
+        isLeader = leader && !stuck;
+    }
+
+    /** Whether a leader should transfer its leadership. */
+    public boolean shouldTransfer() {
+        return behind;
+    }
+
+    /** Whether the leader should step down. From then on this class treats it as a follower. */
+    public boolean shouldStepDown() {
+        return stuck;
+    }
+
+    /** Whether a write was slow recently. */
+    public boolean isSlow() {
+        return everSlow
+                && lastTickNanos - slowAtNanos < SLOW_FOR_ELECTION_TIMEOUTS * electionTimeoutNanos;
+    }
+
+    /**
+     * Draws an election timeout, extended on a slow follower. A leader's draw is never extended,
+     * because it bounds a leadership transfer.
+     */
+    @Override
+    public long draw(long min, long max) {
+        long extraNanos = isSlow() && !isLeader ? 2 * electionTimeoutNanos : 0;
+        return random.draw(min + extraNanos, max + extraNanos);
+    }
+}

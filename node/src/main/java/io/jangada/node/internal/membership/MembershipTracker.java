@@ -1,0 +1,165 @@
+package io.jangada.node.internal.membership;
+
+import io.jangada.node.Stop;
+import io.jangada.node.Transport;
+import io.jangada.raft.Members;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.SortedSet;
+import java.util.function.Consumer;
+
+/**
+ * Tracks the cluster configuration. It reports the members and the leader to the transport, and
+ * notifies the embedder when this member has been removed. Owned by the driver.
+ */
+public final class MembershipTracker {
+    private final ServerId self;
+    private final long removalDelayNanos;
+    private final Transport transport;
+    private final Stop stop;
+    private final RemovedMemberGuard removedMembers;
+    private final Consumer<Members> onCommitted;
+
+    private Members committed = Members.NONE;
+    private Members latest = Members.NONE;
+    private long committedAtStart;
+    private long reportedIndex = -1;
+    private boolean reportedSettled;
+    private boolean settled;
+    private boolean wasMember;
+    private boolean removed;
+    private long removedAtNanos;
+    private boolean removalReported;
+
+    /**
+     * @param removalDelayNanos how long to delay the report of this member's removal, so that its
+     *     last messages can be sent
+     * @param onCommitted receives each configuration that this member sees committed
+     */
+    public MembershipTracker(
+            ServerId self,
+            long removalDelayNanos,
+            Transport transport,
+            Stop stop,
+            RemovedMemberGuard removedMembers,
+            Consumer<Members> onCommitted) {
+        this.removedMembers = removedMembers;
+        this.self = self;
+        this.removalDelayNanos = removalDelayNanos;
+        this.transport = transport;
+        this.stop = stop;
+        this.onCommitted = onCommitted;
+    }
+
+    /** Called when a new configuration takes effect. */
+    public void onReconfigured() {
+        settled = false;
+    }
+
+    /** Called when the leader changes; the argument is null if no leader is known. */
+    public void onLeaderChanged(@Nullable ServerId leader) {
+        transport.leader(leader);
+    }
+
+    /** Whether {@code next} adds a member that the transport could not connect to. */
+    public boolean addsMemberWithoutAddress(Members current, Members next) {
+        SortedSet<ServerId> added = next.all();
+        added.removeAll(current.all());
+        return !added.stream().allMatch(member -> transport.hasAddress(member, next));
+    }
+
+    /** Called after each turn of the driver. */
+    public void update(Raft raft, long commitIndex, long now) {
+        if (reportedIndex < 0) {
+            committedAtStart = committedByLog(raft);
+            replayConfigurations(raft);
+        }
+        long index = Math.max(commitIndex, committedAtStart);
+        if (!settled) {
+            // Without its snapshot the core falls back on the configuration that the member was
+            // created with. That one is only known to have been in effect at index 0.
+            boolean snapshotLost = commitIndex < raft.status().snapshotIndex();
+            index = snapshotLost ? 0 : index;
+            publish(raft.members(snapshotLost ? commitIndex : index), index, raft.members(), now);
+            settled = !snapshotLost && committed.equals(latest);
+        }
+        if (index != reportedIndex || settled != reportedSettled) {
+            reportedIndex = index;
+            reportedSettled = settled;
+            transport.committed(index, settled);
+        }
+        removedMembers.update();
+        if (removed && now - removedAtNanos >= removalDelayNanos) {
+            reportRemoval("this member was removed from the cluster");
+        }
+    }
+
+    /**
+     * Returns the index of the last but one configuration entry after the commit index, or 0. A
+     * restart loses the commit index, but a leader appends a configuration only when the previous
+     * one is committed (Raft thesis §4.1).
+     */
+    private static long committedByLog(Raft raft) {
+        Status status = raft.status();
+        boolean hasSuccessor = false;
+        for (long index = status.durableIndex(); index > status.commitIndex(); index--) {
+            if (!raft.members(index).equals(raft.members(index - 1))) {
+                if (hasSuccessor) {
+                    return index;
+                }
+                hasSuccessor = true;
+            }
+        }
+        return 0;
+    }
+
+    /** Shows the guard the configurations that the log proves to be committed. */
+    private void replayConfigurations(Raft raft) {
+        Members previous = Members.NONE;
+        for (long index = raft.status().commitIndex(); index < committedAtStart; index++) {
+            if (!raft.members(index).equals(previous)) {
+                previous = raft.members(index);
+                removedMembers.onCommitted(previous);
+            }
+        }
+    }
+
+    private void publish(Members next, long index, Members newest, long now) {
+        if (!next.equals(committed) || !newest.equals(latest)) {
+            transport.members(next, index, newest);
+        }
+        if (!next.equals(committed)) {
+            committed = next;
+            removedMembers.onCommitted(next);
+            onCommitted.accept(next);
+        }
+        latest = newest;
+        boolean member = next.all().contains(self);
+        if (wasMember && !member && !removed) {
+            removedAtNanos = now;
+        }
+        removed = wasMember && !member;
+        wasMember |= member;
+    }
+
+    /** The latest configuration that is known to be committed. */
+    public Members committed() {
+        return committed;
+    }
+
+    /** Called when a peer reports that this member was removed. */
+    public void onRemovalReported(ServerId by) {
+        reportRemoval("this member was removed from the cluster, as reported by member " + by);
+    }
+
+    private void reportRemoval(String why) {
+        if (!removalReported) {
+            removalReported = true;
+            stop.removed(why);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.jangada.node.internal.progress;
+
+import io.jangada.raft.Members;
+import io.jangada.raft.PeerStatus;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+import java.util.List;
+
+/**
+ * Publishes the leader's view of its followers to other threads. A copy for each turn would tax
+ * every commit, so it makes one for each tick, and one whenever the term or the members change.
+ */
+public final class FollowerTracker {
+    /** The core's state at one moment. There are no peers unless this member leads. */
+    public record View(
+            long term, long lastLogIndex, long commitIndex, Members members, List<Follower> peers) {
+        static final View NONE = new View(0, 0, 0, Members.NONE, List.of());
+    }
+
+    /** {@code appliedIndex} is -1 if the follower has reported none. */
+    public record Follower(PeerStatus log, long appliedIndex) {}
+
+    private volatile View view = View.NONE;
+
+    public FollowerTracker() {}
+
+    /** Called after each turn of the driver. */
+    public void update(Raft raft, Status status, FollowerReports reports, boolean ticked) {
+        View last = view;
+        if (status.role() != Standing.LEADER) {
+            if (last.term() != 0) {
+                view = View.NONE;
+            }
+        } else if (ticked
+                || last.term() != status.currentTerm()
+                || !last.members().equals(raft.members())) {
+            view =
+                    new View(
+                            status.currentTerm(),
+                            status.lastLogIndex(),
+                            status.commitIndex(),
+                            raft.members(),
+                            raft.peers().stream()
+                                    .map(peer ->
+                                            new Follower(peer, reports.appliedIndex(peer.peer())))
+                                    .toList());
+        }
+    }
+
+    /** Any thread. */
+    public View view() {
+        return view;
+    }
+}

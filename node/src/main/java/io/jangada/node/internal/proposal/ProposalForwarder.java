@@ -1,0 +1,284 @@
+package io.jangada.node.internal.proposal;
+
+import io.jangada.node.Config;
+import io.jangada.node.Outcome;
+import io.jangada.node.Reason;
+import io.jangada.node.internal.apply.Fragment;
+import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.queue.ForwardWindow;
+import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Refusal;
+import io.jangada.raft.Sizes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * Sends this member's proposals to the leader in batches, and resends those that may have been
+ * lost. Each batch goes to the local Raft core, which appends it if this member leads and forwards
+ * it otherwise. Owned by the driver.
+ */
+public final class ProposalForwarder<R> {
+    private final Config config;
+    private final long boot;
+    private final PendingProposals<R> proposals;
+    private final FragmentSender fragments;
+    private final ForwardWindow window;
+
+    private final ArrayDeque<PendingProposal<R>> unsentQueue = new ArrayDeque<>();
+
+    /** How many of the newest sent proposals must be resent. */
+    private int resendCount;
+
+    /** True if the last batch was not accepted. It is retried at the next tick or leader change. */
+    private boolean blocked;
+
+    private @Nullable Refusal rejection;
+    private boolean sent;
+    private boolean forwarded;
+
+    public ProposalForwarder(
+            Config config,
+            long boot,
+            PendingProposals<R> proposals,
+            FragmentSender fragments,
+            ForwardWindow window) {
+        this.window = window;
+        this.fragments = fragments;
+        this.config = config;
+        this.boot = boot;
+        this.proposals = proposals;
+    }
+
+    /** Resends all sent proposals because they may be lost. Duplicates are harmless. */
+    public void resendAll() {
+        resendCount = Integer.MAX_VALUE;
+        fragments.rewind();
+    }
+
+    /**
+     * Resends only the newest proposal, for the case that proposals are either lost or the leader
+     * is slow. Once it is applied, all older unapplied ones are known to be lost and get new
+     * sequence numbers.
+     */
+    public void resendNewest() {
+        resendCount = Math.max(resendCount, 1);
+    }
+
+    /** Allows another attempt, after a tick or a leader change. */
+    public void unblock() {
+        blocked = false;
+    }
+
+    /** Called when the core rejects the current batch. */
+    public void onRejected(Refusal why) {
+        rejection = why;
+    }
+
+    /** Called when the current batch was appended to this member's log. */
+    public void onAppended() {
+        sent = true;
+        forwarded = false;
+    }
+
+    /** Called when the current batch was given to the transport. */
+    public void onForwarded(boolean accepted) {
+        sent = accepted;
+        forwarded = true;
+    }
+
+    /** Whether further proposals have to wait until forwarded ones are applied. */
+    public boolean isWindowFull() {
+        return window.isFull();
+    }
+
+    /** The number of proposals that have not been passed to a leader yet. */
+    public int unsentCount() {
+        return unsentQueue.size();
+    }
+
+    /** When the newest unsent proposal was made, or {@code now} if there is none. */
+    public long newestProposedAt(long now) {
+        return unsentQueue.isEmpty()
+                ? now
+                : unsentQueue.getLast().deadline - config.requestTimeout();
+    }
+
+    /** Queues the new proposals and those that must be resent. */
+    public void collect() {
+        if (resendCount == 1) {
+            window.allowProbe();
+        } else if (resendCount > 1) {
+            window.clear();
+        }
+        if (resendCount > 0 || proposals.isAnyOvertaken()) {
+            unsentQueue.clear();
+            PendingProposals.UnsentProposals<R> unsent = proposals.takeUnsent(resendCount);
+            unsentQueue.addAll(unsent.pending());
+            Outcome<R> unknown = new Outcome.Refused<>(Reason.TIMED_OUT);
+            unsent.unknown().forEach(pending -> pending.future.complete(unknown));
+            resendCount = 0;
+        } else {
+            unsentQueue.addAll(proposals.takeNew());
+        }
+    }
+
+    /**
+     * Sends the queued proposals while the condition holds. The driver stops sending while its own
+     * disk is far behind: the other members can commit without that disk, so nothing else would
+     * bound its queue.
+     */
+    public boolean sendBatches(
+            long now, SendCondition condition, BiConsumer<Input, List<Payload>> step) {
+        boolean worked = false;
+        while (!blocked && !unsentQueue.isEmpty() && condition.canSend()) {
+            if (unsentQueue.element().fragmented) {
+                if (!sendFragment(now, step)) {
+                    break;
+                }
+                worked = true;
+                continue;
+            }
+            window.advance(proposals.appliedSequence(), now);
+            if (window.isFull()) {
+                break;
+            }
+            List<PendingProposal<R>> batch = nextBatch();
+            if (batch.isEmpty()) {
+                break;
+            }
+            List<Payload> payloads = new ArrayList<>(batch.size());
+            int[] sizes = new int[batch.size()];
+            for (int i = 0; i < sizes.length; i++) {
+                PendingProposal<R> pending = batch.get(i);
+                Payload payload = idOf(pending).wrap(pending.command);
+                payloads.add(payload);
+                sizes[i] = payload.size();
+            }
+            rejection = null;
+            sent = false;
+            step.accept(new Input.Propose(0, Sizes.of(sizes)), payloads);
+            if (sent && forwarded) {
+                countInWindow(batch);
+            }
+            worked |= finishBatch(batch);
+        }
+        return worked;
+    }
+
+    /**
+     * Sends the next fragment of the first queued proposal, and returns whether there was progress.
+     * The proposal stays first until it is applied or expires: a later one that overtook it would
+     * discard its fragments.
+     */
+    private boolean sendFragment(long now, BiConsumer<Input, List<Payload>> step) {
+        PendingProposal<R> pending = unsentQueue.element();
+        if (proposals.appliedSequence() >= pending.sequence) {
+            unsentQueue.remove();
+            return true;
+        }
+        Fragment fragment = fragments.next(idOf(pending), pending.command, now);
+        if (fragment == null) {
+            return false;
+        }
+        Payload payload = fragment.encode();
+        sent = false;
+        step.accept(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
+        if (sent) {
+            pending.everSent = true;
+            fragments.onSent(fragment);
+        }
+        blocked = !sent;
+        return sent;
+    }
+
+    private void countInWindow(List<PendingProposal<R>> batch) {
+        long bytes = 0;
+        for (PendingProposal<R> pending : batch) {
+            bytes += pending.command.size();
+        }
+        window.add(batch.getLast().sequence, bytes, batch.getLast().deadline);
+    }
+
+    private ProposalId idOf(PendingProposal<R> pending) {
+        return new ProposalId(config.self(), boot, pending.sequence, pending.isSessionCommand());
+    }
+
+    /** Tells whether a leader is known and the WAL's queue has room. */
+    public interface SendCondition {
+        boolean canSend();
+    }
+
+    /** Handles the result of proposing a batch, and returns whether there was progress. */
+    private boolean finishBatch(List<PendingProposal<R>> batch) {
+        if (sent) {
+            batch.forEach(pending -> {
+                pending.sentToLeader = true;
+                pending.everSent = true;
+            });
+            return true;
+        }
+        boolean busy = rejection == Refusal.BUSY && batch.removeIf(this::failAsBusy);
+        batch.reversed().forEach(unsentQueue::addFirst);
+        blocked = !busy;
+        return busy;
+    }
+
+    /**
+     * Fails a proposal as busy unless it was sent before, because BUSY promises that it was not
+     * applied.
+     */
+    private boolean failAsBusy(PendingProposal<R> pending) {
+        if (pending.everSent) {
+            return false;
+        }
+        PendingProposal<R> taken = proposals.remove(pending.sequence);
+        if (taken != null) {
+            taken.future.complete(new Outcome.Refused<>(Reason.BUSY));
+        }
+        return true;
+    }
+
+    /** Takes as many commands and bytes as fit into one message, but at least one command. */
+    private List<PendingProposal<R>> nextBatch() {
+        List<PendingProposal<R>> batch = new ArrayList<>();
+        long bytes = 0;
+        while (batch.size() < config.core().appendEntriesMax()) {
+            PendingProposal<R> next = unsentQueue.peek();
+            if (next == null || next.fragmented) {
+                break;
+            }
+            if (next.expired) {
+                unsentQueue.remove();
+                continue;
+            }
+            bytes += ProposalId.BYTES + next.command.size();
+            if (bytes > config.core().appendBytesMax() && !batch.isEmpty()) {
+                break;
+            }
+            batch.add(unsentQueue.remove());
+        }
+        return batch;
+    }
+
+    public void expire(long now) {
+        List<PendingProposal<R>> expired = proposals.expire(now);
+        if (!expired.isEmpty()) {
+            expired.forEach(pending -> pending.expired = true);
+            // Their bytes no longer count against the limit, so drop them even if no leader
+            // appears.
+            unsentQueue.removeIf(pending -> pending.expired);
+        }
+        for (PendingProposal<R> pending : expired) {
+            pending.future.complete(
+                    new Outcome.Refused<>(pending.everSent ? Reason.TIMED_OUT : Reason.NO_LEADER));
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.jangada.node.internal.repair;
+
+import io.jangada.node.internal.snapshot.SnapshotCoordinator;
+import io.jangada.node.internal.wire.RepairMessage.SnapshotRequest;
+import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * Asks the peers for a snapshot while the log alone cannot bring the state machine up to date. It
+ * asks one at a time, because a peer may have to read its whole state to make one. Owned by the
+ * driver.
+ */
+final class SnapshotRequester {
+    /** A peer that leaves this many requests in a row without a promise is passed over. */
+    private static final int REQUESTS_MAX = 4;
+
+    private final Raft raft;
+    private final RepairPeers peers;
+    private final SnapshotCoordinator<?> snapshots;
+    private final LogRepairer repairer;
+    private final long retryNanos;
+
+    private @Nullable ServerId source;
+    private int requestsLeft;
+    private long askedNanos;
+    private volatile boolean promised;
+
+    /**
+     * A peer is passed over after this many responses without a usable offer. It doubles each time.
+     */
+    private long waitsMax = 64;
+
+    private long waits;
+
+    /** See {@link #probe}. */
+    private long probeIndex;
+
+    private boolean offered;
+
+    SnapshotRequester(
+            Raft raft,
+            RepairPeers peers,
+            SnapshotCoordinator<?> snapshots,
+            LogRepairer repairer,
+            long retryNanos) {
+        this.repairer = repairer;
+        this.raft = raft;
+        this.peers = peers;
+        this.snapshots = snapshots;
+        this.retryNanos = retryNanos;
+    }
+
+    /** Whether a peer is preparing or sending the snapshot. Any thread may call this. */
+    boolean isPromised() {
+        return promised;
+    }
+
+    /** Asks for an offer that includes {@code index}, without downloading it; 0 ends that. */
+    void probe(long index) {
+        probeIndex = index;
+    }
+
+    /** A peer offers a snapshot only after it has read all of it. */
+    StateReplacement.Source source() {
+        if (!promised) {
+            return StateReplacement.Source.NONE;
+        }
+        return offered ? StateReplacement.Source.VERIFIED : StateReplacement.Source.PREPARING;
+    }
+
+    private long requestedIndex() {
+        return snapshots.neededIndex() > 0 ? snapshots.neededIndex() : probeIndex;
+    }
+
+    void update(long now) {
+        if (requestedIndex() == 0) {
+            source = null;
+            promised = false;
+            return;
+        }
+        if (source != null && now - askedNanos < retryNanos) {
+            return;
+        }
+        if (source == null || requestsLeft == 0) {
+            source = nextSource();
+            requestsLeft = REQUESTS_MAX;
+            waits = 0;
+            promised = false;
+        }
+        if (source != null) {
+            askedNanos = now;
+            requestsLeft--;
+            peers.send(source, new SnapshotRequest(requestedIndex()));
+        }
+    }
+
+    private @Nullable ServerId nextSource() {
+        List<ServerId> capable = peers.capable();
+        if (capable.isEmpty()) {
+            return null;
+        }
+        ServerId leader = raft.status().leader();
+        if (source == null) {
+            return leader != null && capable.contains(leader) ? leader : capable.getFirst();
+        }
+        return capable.get((capable.indexOf(source) + 1) % capable.size());
+    }
+
+    void onResponse(ServerId from, long term, SnapshotResponse response) {
+        if (!from.equals(source) || requestedIndex() == 0) {
+            return;
+        }
+        Snapshot offer = response.offer();
+        promised = offer != null || response.preparing();
+        offered = offer != null;
+        if (offer != null && snapshots.neededIndex() > 0 && mayDownload(offer, term)) {
+            snapshots.fetch(new Output.FetchSnapshot(from, offer));
+        } else if (promised && ++waits > waitsMax) {
+            waitsMax *= 2;
+            promised = false;
+        }
+        requestsLeft = promised ? REQUESTS_MAX : 0;
+    }
+
+    /**
+     * A snapshot must not become durable before a term that has committed it, or the member could
+     * restart with it and follow an older leader.
+     */
+    private boolean mayDownload(Snapshot offer, long senderTerm) {
+        Status status = raft.status();
+        boolean committedHere =
+                offer.lastIncludedIndex() <= status.commitIndex()
+                        && raft.durableTerm() == status.currentTerm();
+        // The commit index cannot pass a suspect entry, so the sender's term has to do.
+        boolean committedThere =
+                repairer.mayTrustEntriesOf(offer) && raft.durableTerm() >= senderTerm;
+        return offer.lastIncludedIndex() >= snapshots.neededIndex()
+                && (committedHere || committedThere);
+    }
+}

@@ -1,0 +1,304 @@
+package io.jangada.node.internal.snapshot;
+
+import io.jangada.node.Image;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.apply.Checkpointer;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.storage.Journal;
+import io.jangada.raft.Message;
+import io.jangada.raft.PeerStatus;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.util.TreeMap;
+
+/**
+ * The leader's side of sending a durable state machine to followers. The core would offer them a
+ * checkpoint, so this class has a full snapshot captured, the <em>export</em>, and offers that
+ * instead. It retains the log after the export until each follower has caught up. Owned by the
+ * driver.
+ */
+final class SnapshotTransfers {
+    private static final System.Logger LOG = System.getLogger(SnapshotTransfers.class.getName());
+
+    /** A follower that is silent for this long is gone. A restart takes less, and resumes. */
+    private static final long GONE_NANOS = 30_000_000_000L;
+
+    /** The time after which an export that is not requested counts as unused. */
+    private static final long UNUSED_NANOS = 10_000_000_000L;
+
+    /** The retained log may reach this many times the policy's bytes, or the export's size. */
+    private static final int RETAINED_FACTOR = 4;
+
+    /** The heap holds a few bytes for each retained entry, and for every 16 KiB of them. */
+    private static final long RETAINED_ENTRIES_MAX = 4_000_000;
+
+    private static final long RETAINED_BYTES_MAX = 8L << 30;
+
+    /** After this many failed exports in a row, another member should lead and send its own. */
+    private static final int FAILURES_BEFORE_HAND_OVER = 3;
+
+    /** A follower that was offered a snapshot and has not caught up since. */
+    private static final class Transfer {
+        long heardAtNanos;
+        boolean needsSnapshot = true;
+
+        /** The index of the export that the follower last requested; 0 if none. */
+        long fetchedIndex;
+
+        /** The follower needs the entries after this index; 0 if that is not known yet. */
+        long retainedIndex;
+    }
+
+    private final SnapshotPolicy policy;
+    private final Journal journal;
+    private final Checkpointer checkpointer;
+    private final SnapshotExporter exporter;
+    private final SnapshotBackoff backoff;
+    private final TreeMap<ServerId, Transfer> transfers = new TreeMap<>();
+
+    /** The peers that have asked for the export to repair their state, and when they last did. */
+    private final TreeMap<ServerId, Long> repairRequests = new TreeMap<>();
+
+    private boolean capturing;
+    private long captureNotBeforeNanos;
+    private @Nullable Snapshot export;
+    private boolean ready;
+    private long exportBytes;
+    private long capturedAtNanos;
+
+    /** When the export counts as unused, unless it is requested before. */
+    private long unusedAtNanos;
+
+    SnapshotTransfers(
+            SnapshotPolicy policy,
+            Journal journal,
+            Checkpointer checkpointer,
+            SnapshotExporter exporter,
+            SnapshotBackoff backoff,
+            long now) {
+        this.policy = policy;
+        this.journal = journal;
+        this.checkpointer = checkpointer;
+        this.exporter = exporter;
+        this.backoff = backoff;
+        this.captureNotBeforeNanos = now;
+    }
+
+    /** Returns the snapshot to offer to a follower that needs one, or null if none is ready. */
+    @Nullable Snapshot offer(ServerId follower, Raft raft, long now) {
+        PeerStatus peer = find(follower, raft);
+        if (peer == null || !peer.heard()) {
+            return null;
+        }
+        Transfer transfer = transfers.computeIfAbsent(follower, ignored -> new Transfer());
+        transfer.heardAtNanos = now;
+        transfer.needsSnapshot = true;
+        return exportIfReady(now);
+    }
+
+    /**
+     * Like {@link #offer}, for a peer that has asked for a snapshot that includes {@code minIndex}.
+     * This member need not lead.
+     */
+    @Nullable Snapshot offerForRepair(ServerId peer, long minIndex, long now) {
+        repairRequests.remove(peer);
+        if (export != null && export.lastIncludedIndex() < minIndex) {
+            if (isExportNeeded()) {
+                return null; // Another member is using it.
+            }
+            release();
+        }
+        repairRequests.put(peer, now);
+        return exportIfReady(now);
+    }
+
+    private @Nullable Snapshot exportIfReady(long now) {
+        if (export == null
+                && !capturing
+                && now - captureNotBeforeNanos >= 0
+                && !backoff.isPausing(now)) {
+            capturing = true;
+            checkpointer.requestExport();
+        }
+        return ready ? export : null;
+    }
+
+    /** Whether a follower waits for an export that the apply thread has not captured yet. */
+    boolean isCapturing() {
+        return capturing;
+    }
+
+    private static @Nullable PeerStatus find(ServerId follower, Raft raft) {
+        return raft.peers().stream()
+                .filter(peer -> peer.peer().equals(follower))
+                .findAny()
+                .orElse(null);
+    }
+
+    void onCaptured(DriverInbox.ExportCaptured event, Raft raft, long now) {
+        capturing = false;
+        Image image = event.image();
+        long index = event.index();
+        if (image == null) {
+            captureNotBeforeNanos = now + GONE_NANOS;
+            LOG.log(
+                    Level.WARNING,
+                    "a follower needs a snapshot and cannot catch up, because the state machine"
+                            + " returned null instead of one");
+        } else if ((transfers.isEmpty() && repairRequests.isEmpty())
+                || index == 0
+                || index < raft.status().firstLogIndex() - 1) {
+            image.close();
+        } else {
+            Snapshot snapshot = new Snapshot(index, raft.term(index), raft.members(index));
+            export = snapshot;
+            capturedAtNanos = now;
+            exporter.start(snapshot, image);
+        }
+    }
+
+    void onReady(DriverInbox.ExportReady event, long now) {
+        if (event.snapshot().equals(export)) {
+            ready = true;
+            exportBytes = event.bytes();
+            // Replacing unused exports thus takes at most half of the time.
+            unusedAtNanos = now + Math.max(UNUSED_NANOS, now - capturedAtNanos);
+        }
+    }
+
+    void onFailed(DriverInbox.ExportFailed event, long now) {
+        if (event.snapshot().equals(export)) {
+            captureNotBeforeNanos = now + UNUSED_NANOS;
+            release();
+        }
+    }
+
+    /** Called when the state machine has thrown instead of capturing an export. */
+    void onCaptureFailed(long now) {
+        capturing = false;
+        backoff.onFailure(now);
+    }
+
+    /** Called when the state machine has thrown while the export at {@code index} was read. */
+    void onReadFailed(long index, long now) {
+        if (export != null && export.lastIncludedIndex() == index) {
+            backoff.onFailure(now);
+            release();
+        }
+    }
+
+    /** Whether a peer waits for an export that the state machine keeps failing to provide. */
+    boolean keepsFailing(long now) {
+        return backoff.failures() >= FAILURES_BEFORE_HAND_OVER
+                && backoff.isPausing(now)
+                && isExportNeeded();
+    }
+
+    void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {
+        if (export == null || export.lastIncludedIndex() != request.lastIncludedIndex()) {
+            return;
+        }
+        unusedAtNanos = now + UNUSED_NANOS;
+        Transfer transfer = transfers.get(from);
+        if (transfer != null) {
+            transfer.fetchedIndex = request.lastIncludedIndex();
+            transfer.retainedIndex = transfer.fetchedIndex;
+        }
+    }
+
+    /** Ends the transfers that are complete or abandoned, and releases an export that is no use. */
+    void tick(long now, Raft raft) {
+        repairRequests.values().removeIf(then -> now - then >= UNUSED_NANOS);
+        if (transfers.isEmpty() && export == null) {
+            return;
+        }
+        Status status = raft.status();
+        boolean neededBefore = isExportNeeded();
+        transfers
+                .entrySet()
+                .removeIf(each -> !update(each.getValue(), find(each.getKey(), raft), status, now));
+        if (export == null) {
+            return;
+        }
+        long index = export.lastIncludedIndex();
+        boolean unused = ready && now - unusedAtNanos >= 0;
+        // A follower may go on downloading from a former leader.
+        boolean done =
+                !isExportNeeded()
+                        && (unused || !ready || (neededBefore && !raft.peers().isEmpty()));
+        // A follower that has lost its snapshot ignores one from before the start of its log.
+        boolean ignored = unused && index < status.lastApplied() && isIgnored(index);
+        if (done && ready) {
+            backoff.reset();
+        }
+        if (done || ignored || index < status.firstLogIndex() - 1) {
+            release();
+        }
+    }
+
+    /**
+     * Returns false if the transfer has ended. {@code peer} is null unless this member leads it.
+     */
+    private static boolean update(
+            Transfer transfer, @Nullable PeerStatus peer, Status status, long now) {
+        if (peer == null) {
+            return false;
+        }
+        if (peer.heard()) {
+            transfer.heardAtNanos = now;
+        }
+        transfer.needsSnapshot = peer.nextIndex() < status.firstLogIndex();
+        if (!transfer.needsSnapshot) {
+            transfer.retainedIndex = Math.min(peer.matchIndex(), peer.nextIndex() - 1);
+        }
+        boolean caughtUp =
+                !transfer.needsSnapshot && transfer.retainedIndex >= status.snapshotIndex();
+        return !caughtUp && now - transfer.heardAtNanos < GONE_NANOS;
+    }
+
+    private boolean isExportNeeded() {
+        return !repairRequests.isEmpty()
+                || transfers.values().stream().anyMatch(transfer -> transfer.needsSnapshot);
+    }
+
+    private boolean isIgnored(long exportIndex) {
+        return transfers.values().stream()
+                .anyMatch(
+                        transfer -> transfer.needsSnapshot && transfer.fetchedIndex != exportIndex);
+    }
+
+    private void release() {
+        export = null;
+        ready = false;
+        exporter.release();
+    }
+
+    /**
+     * Lowers a compaction index so that the log keeps what the transfers need, within the bound.
+     */
+    long limitCompaction(long upTo, Status status) {
+        long limit = export == null ? upTo : retain(upTo, export.lastIncludedIndex(), status);
+        for (Transfer transfer : transfers.values()) {
+            limit = retain(limit, transfer.retainedIndex, status);
+        }
+        return limit;
+    }
+
+    private long retain(long upTo, long index, Status status) {
+        boolean inLog = index > 0 && index >= status.firstLogIndex() - 1;
+        return inLog && isWithinBound(index, status.lastApplied()) ? Math.min(upTo, index) : upTo;
+    }
+
+    private boolean isWithinBound(long index, long lastApplied) {
+        long policyBytes = RETAINED_FACTOR * Math.min(policy.bytes(), RETAINED_BYTES_MAX);
+        long bytesMax = Math.min(Math.max(policyBytes, exportBytes), RETAINED_BYTES_MAX);
+        return lastApplied - index <= RETAINED_ENTRIES_MAX
+                && journal.bytesBetween(index, lastApplied) <= bytesMax;
+    }
+}

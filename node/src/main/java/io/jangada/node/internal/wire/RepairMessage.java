@@ -1,0 +1,71 @@
+package io.jangada.node.internal.wire;
+
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Snapshot;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * A message between the drivers of two members, whatever their roles. An index and a term identify
+ * one entry in the whole cluster, so any member's copy is the right one (Raft thesis §3.5).
+ */
+public sealed interface RepairMessage {
+    /** Asks for the entries {@code first} to {@code last}, which all have {@code entryTerm}. */
+    record EntryRequest(long first, long last, long entryTerm) implements RepairMessage {}
+
+    /**
+     * Says what the sender has of the first requested entry.
+     *
+     * @param payloads those of the first requested entries; empty unless they are intact
+     */
+    record EntryResponse(
+            long first, long entryTerm, Availability availability, List<Payload> payloads)
+            implements RepairMessage {}
+
+    /** Asks for a snapshot that includes the entry at {@code minIndex}. */
+    record SnapshotRequest(long minIndex) implements RepairMessage {}
+
+    /**
+     * Offers a snapshot for download.
+     *
+     * @param offer null if the sender has none yet
+     * @param preparing whether the sender will have one if the request is repeated
+     */
+    record SnapshotResponse(@Nullable Snapshot offer, boolean preparing) implements RepairMessage {}
+
+    /** Asks the leader for the turn to replace a damaged state, or renews it. */
+    record TurnRequest() implements RepairMessage {}
+
+    /** Says whether the requester has the turn. Release 0.5.0 sends no response. */
+    record TurnResponse(boolean granted) implements RepairMessage {}
+
+    /** Asks for parts of the state machine's data. Release 0.5.0 sends no response. */
+    record PatchRequest(Bytes request) implements RepairMessage {}
+
+    /** Supplies some of those parts. A member that has none sends no response. */
+    record PatchResponse(Bytes patch) implements RepairMessage {}
+
+    /** What a member has of an entry. The codes are part of the wire format. */
+    enum Availability {
+        INTACT(1),
+        /**
+         * It may have acknowledged the entry, and has neither a copy nor a state that includes it.
+         */
+        DAMAGED(2),
+        /** Its log has another entry at that index, or none. */
+        ABSENT(3),
+        /** It has no copy, and its state includes the entry that was committed at that index. */
+        APPLIED(4),
+        /** It cannot tell now. */
+        UNKNOWN(5);
+
+        final int code;
+
+        Availability(int code) {
+            this.code = code;
+        }
+    }
+}

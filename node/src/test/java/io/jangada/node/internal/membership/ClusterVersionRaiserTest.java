@@ -1,0 +1,102 @@
+package io.jangada.node.internal.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Config;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Which heartbeat responses confirm the advertisements of a leader's two peers. */
+class ClusterVersionRaiserTest {
+    private static final ServerId SELF = new ServerId(1);
+    private static final ServerId A = new ServerId(2);
+    private static final ServerId B = new ServerId(3);
+    private static final Members MEMBERS = Members.of(SELF, A, B);
+    private static final VersionSupport NEW = VersionSupport.of("0.5.0", 2);
+    private static final long TERM = 4;
+    private static final long ATTEMPT_NANOS = 100;
+
+    private Set<ServerId> absent = Set.of();
+    private final NodeState state = new NodeState(NEW);
+    private final VersionTracker versions =
+            new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), state);
+    private final ClusterVersionRaiser raiser =
+            new ClusterVersionRaiser(
+                    SELF, state, versions, ATTEMPT_NANOS, this::startRound, () -> absent);
+    private final List<Payload> proposed = new ArrayList<>();
+    private long round = 7;
+
+    private void startRound() {
+        raiser.onSent(new Message.Heartbeat(TERM, 0, 0, ++round));
+    }
+
+    private void answer(ServerId from, long term, long answered, long now) {
+        raiser.onReceived(from, new Message.HeartbeatReply(term, answered, 0));
+        raiser.raiseIfAllowed(now, MEMBERS, proposed::add);
+    }
+
+    @BeforeEach
+    void startAttemptAndConfirmOnePeer() {
+        startRound();
+        versions.onAdvertised(A, NEW, MEMBERS);
+        versions.onAdvertised(B, NEW, MEMBERS);
+        raiser.raiseIfAllowed(0, MEMBERS, proposed::add);
+        answer(A, TERM, round, 1);
+    }
+
+    @Test
+    void proposesOnceWhenAllHaveAnswered() {
+        answer(B, TERM, round, 2);
+        answer(B, TERM, round, 3);
+        assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
+    }
+
+    @Test
+    void newClusterDoesNotWaitForAnAbsentFounder() {
+        absent = Set.of(B);
+        answer(A, TERM, round, 2);
+        assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
+    }
+
+    @Test
+    void peerOfAnOlderReleaseHoldsTheInitialVersion() {
+        assertThat(versions.isInitialVersionHeld(A)).isFalse();
+        versions.onAdvertised(A, VersionSupport.UNADVERTISED, MEMBERS);
+        assertThat(versions.isInitialVersionHeld(A)).isTrue();
+    }
+
+    @Test
+    void ignoresResponsesToEarlierHeartbeats() {
+        answer(B, TERM, round - 1, 2);
+        answer(B, TERM - 1, round + 1, 3);
+        assertThat(proposed).isEmpty();
+    }
+
+    @Test
+    void discardsConfirmationsAfterAttempt() {
+        answer(B, TERM, round, ATTEMPT_NANOS + 1);
+        answer(B, TERM, round, ATTEMPT_NANOS + 2);
+        assertThat(proposed).isEmpty();
+        answer(A, TERM, round, ATTEMPT_NANOS + 3);
+        assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void discardsConfirmationOfBrokenConnection() {
+        raiser.onConnectionChanged(A);
+        answer(B, TERM, round, 2);
+        assertThat(proposed).isEmpty();
+    }
+}

@@ -1,0 +1,222 @@
+package io.jangada.node.internal.proposal;
+
+import static io.jangada.node.VirtualCluster.MILLISECOND;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Outcome;
+import io.jangada.node.VirtualCluster;
+import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Settings;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.LongSummaryStatistics;
+import java.util.concurrent.CompletableFuture;
+
+/** Proposals are batched if the state machine asks for it, and only while that helps. */
+final class ProposalBatcherTest {
+    private static final long LINGER = 16 * MILLISECOND;
+
+    /** The latency of a follower's proposal without batching: four messages. */
+    private static final long ROUND_TRIP = 4 * MILLISECOND;
+
+    private final VirtualCluster world = new VirtualCluster(1, 3, Settings.of(100, 1000));
+    private final VirtualMember leader = world.leader();
+
+    private void linger(long nanos) {
+        world.inOrder = true;
+        world.all().forEach(each -> each.counter.linger = nanos);
+        world.all().forEach(each -> each.driver.sleepsWhenIdle = true);
+        world.until(leader.add(0)::isDone);
+        world.run(100 * MILLISECOND);
+        leader.counter.batches = 0;
+        world.forwards = 0;
+    }
+
+    /**
+     * Proposes a thousand commands in one second, round-robin over the members, and returns their
+     * latencies.
+     */
+    private LongSummaryStatistics stream() {
+        LongSummaryStatistics latencies = new LongSummaryStatistics();
+        long before = leader.counter.sum;
+        for (int i = 0; i < 1000; i++) {
+            long start = world.now();
+            var _ =
+                    world.get(1 + i % 3)
+                            .add(1)
+                            .thenRun(() -> latencies.accept(world.now() - start));
+            world.run(MILLISECOND);
+        }
+        world.until(() -> latencies.getCount() == 1000);
+        assertThat(leader.counter.sum).isEqualTo(before + 1000);
+        return latencies;
+    }
+
+    /**
+     * Returns how many commands are applied in 1.5 seconds if each writer waits for its previous
+     * result.
+     */
+    private long closedLoopThroughput(int writers) {
+        long before = leader.counter.sum;
+        for (int i = 0; i < writers; i++) {
+            proposeUntil(i == 0 ? leader : world.get(1 + i % 3), world.now() + 1_500 * MILLISECOND);
+        }
+        world.run(1_600 * MILLISECOND);
+        return leader.counter.sum - before;
+    }
+
+    private void proposeUntil(VirtualMember at, long end) {
+        if (world.now() < end) {
+            var _ = at.add(1).thenRun(() -> proposeUntil(at, end));
+        }
+    }
+
+    @Test
+    void batchesSteadyStreamWithBoundedLatency() {
+        linger(0);
+        stream();
+        int unbatched = leader.counter.batches;
+        linger(LINGER);
+        assertThat(stream().getMax()).isLessThanOrEqualTo(LINGER + LINGER / 2 + ROUND_TRIP);
+        assertThat(leader.counter.batches).isLessThan(unbatched / 4);
+        assertThat(world.forwards).isLessThan(260);
+    }
+
+    @Test
+    void capsLingerAtOneTick() {
+        linger(Long.MAX_VALUE);
+        assertThat(stream().getMax()).isLessThanOrEqualTo(75 * MILLISECOND + ROUND_TRIP);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 10, 100})
+    void barelySlowsClosedLoopWriters(int writers) {
+        linger(0);
+        long unbatched = closedLoopThroughput(writers);
+        linger(LINGER);
+        assertThat(closedLoopThroughput(writers)).isGreaterThan(unbatched * 85 / 100);
+    }
+
+    @Test
+    void resumesBatchingAfterSuspension() {
+        linger(LINGER);
+        closedLoopThroughput(1);
+        world.run(ProposalBatcher.SUSPENSION_NANOS);
+        leader.counter.batches = 0;
+        stream();
+        assertThat(leader.counter.batches).isLessThan(200);
+    }
+
+    @Test
+    void countsDelayAsUselessByProposalTimeNotCheckTime() {
+        ProposalBatcher batcher = new ProposalBatcher();
+        long now = 0;
+        batcher.release(now, LINGER);
+        for (int i = 0; i < ProposalBatcher.USELESS_DELAYS_MAX; i++) {
+            assertThat(batcher.armTimer(now)).isPositive();
+            assertThat(batcher.checkDue(now + LINGER, 2, now + 1)).isTrue();
+            now += LINGER;
+            batcher.release(now, LINGER);
+        }
+        assertThat(batcher.armTimer(now)).isZero();
+    }
+
+    @Test
+    void doesNotCountUnsentLeftoversAsUselessDelay() {
+        ProposalBatcher batcher = new ProposalBatcher();
+        long now = 0;
+        for (int i = 0; i < 2 * ProposalBatcher.USELESS_DELAYS_MAX; i++) {
+            now += LINGER;
+            assertThat(batcher.checkDue(now, 1, 0)).isTrue();
+            batcher.release(now, LINGER);
+        }
+        assertThat(batcher.checkDue(now + 1, 2, now + 1)).isFalse();
+    }
+
+    /** Sends one batch, so that the next proposal is delayed. */
+    private long startLinger() {
+        linger(LINGER);
+        long before = lastIndex();
+        var _ = leader.add(1);
+        world.run(MILLISECOND);
+        assertThat(lastIndex()).as("an isolated proposal is not delayed").isEqualTo(before + 1);
+        return lastIndex();
+    }
+
+    private long lastIndex() {
+        return leader.member.status().lastLogIndex();
+    }
+
+    @Test
+    void driverWakesWhenLingerEnds() {
+        startLinger();
+        var _ = leader.add(1);
+        world.run(MILLISECOND);
+        assertThat(leader.member.driver().patience(10 * LINGER))
+                .isEqualTo(LINGER - 2 * MILLISECOND);
+    }
+
+    @Test
+    void proposalsDuringLingerDoNotWakeDriverAndAreSentAtItsEnd() {
+        long before = startLinger();
+        world.run(ROUND_TRIP);
+        leader.driver.wakes = 0;
+        for (int i = 0; i < 10; i++) {
+            var _ = leader.add(1);
+        }
+        assertThat(leader.driver.wakes).isZero();
+        world.run(LINGER - ROUND_TRIP - MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before + 10);
+    }
+
+    @Test
+    void sendsImmediatelyAfterIdleLinger() {
+        long before = startLinger();
+        world.run(LINGER);
+        var _ = leader.add(1);
+        world.run(0);
+        assertThat(lastIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void sendsFullBatchImmediately() {
+        long before = startLinger();
+        for (int i = 0; i < ProposalBatcher.FULL_BATCH_COMMANDS; i++) {
+            assertThat(lastIndex()).isEqualTo(before);
+            var _ = leader.add(1);
+            world.run(0);
+        }
+        assertThat(lastIndex()).isEqualTo(before + ProposalBatcher.FULL_BATCH_COMMANDS);
+    }
+
+    @Test
+    void doesNotHoldLargeForward() {
+        long before = startLinger();
+        var _ =
+                world.follower()
+                        .member
+                        .propose(Bytes.utf8("0".repeat(ProposalBatcher.FULL_BATCH_BYTES)));
+        world.run(3 * MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void heldForwardIsAppliedOnceAfterLeaderChange() {
+        long before = startLinger();
+        VirtualMember follower = world.follower();
+        CompletableFuture<Outcome<Long>> held = follower.add(10);
+        world.run(5 * MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before);
+        var _ = leader.member.transferLeadership(follower.id);
+        world.until(held::isDone);
+        world.run(500 * MILLISECOND);
+        assertThat(follower.isLeader()).isTrue();
+        assertThat(held.join()).isInstanceOf(Outcome.Applied.class);
+        assertThat(world.all()).allMatch(each -> each.counter.sum == 11);
+    }
+}

@@ -1,0 +1,47 @@
+package io.jangada.node.internal.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Frame;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Message;
+import io.jangada.raft.Sizes;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class ProgressCodecTest {
+    @Test
+    void decodesWhatItEncodes() {
+        for (ProgressMessage message :
+                List.of(
+                        new ProgressMessage.Request(3, 9), new ProgressMessage.Unsupported(3, 9),
+                        new ProgressMessage.Report(3, 9, 0, true),
+                                new ProgressMessage.Report(3, 9, Long.MAX_VALUE, false))) {
+            Frame frame = ProgressCodec.encode(1, message);
+            assertThat(ProgressCodec.decode(frame.message(), frame.payloads())).isEqualTo(message);
+        }
+    }
+
+    @Test
+    void leavesSnapshotAndRepairMessagesAlone() {
+        Frame repair = RepairCodec.encode(1, 3, new RepairMessage.EntryRequest(1, 2, 3));
+        assertThat(ProgressCodec.decode(repair.message(), repair.payloads())).isNull();
+        assertThat(ProgressCodec.decode(new Message.FetchSnapshot(3, 1, 3, 0), List.of())).isNull();
+        assertThat(
+                        ProgressCodec.decode(
+                                new Message.SnapshotChunk(3, 1, 3, 0, Sizes.NONE), List.of()))
+                .isNull();
+    }
+
+    @Test
+    void rejectsTruncatedReport() {
+        Frame frame = ProgressCodec.encode(1, new ProgressMessage.Report(3, 9, 7, false));
+        Payload whole = frame.payloads().getFirst();
+        for (int size = 0; size < whole.size(); size++) {
+            Payload cut = new Payload(whole.kind(), whole.bytes().slice(0, size));
+            assertThat(ProgressCodec.decode(frame.message(), List.of(cut))).isNull();
+        }
+    }
+}
