@@ -1,8 +1,8 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
-import io.jangada.node.internal.session.SessionCommand;
 import io.jangada.node.internal.session.SessionReply;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;

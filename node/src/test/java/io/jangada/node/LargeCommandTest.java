@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Bytes;
 

@@ -3,8 +3,8 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.apply.ProposalId;
 import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;

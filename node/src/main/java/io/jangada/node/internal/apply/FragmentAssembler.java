@@ -1,5 +1,7 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 

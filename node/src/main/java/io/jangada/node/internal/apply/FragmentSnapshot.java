@@ -3,6 +3,7 @@ package io.jangada.node.internal.apply;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
+import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 

@@ -1,7 +1,10 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Loader;
-import io.jangada.node.internal.session.SessionCommand;
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Payload;

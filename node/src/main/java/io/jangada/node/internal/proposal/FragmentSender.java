@@ -1,7 +1,7 @@
 package io.jangada.node.internal.proposal;
 
-import io.jangada.node.internal.apply.Fragment;
-import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Journal;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;

@@ -2,6 +2,8 @@ package io.jangada.node.internal.session;
 
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.wire.Fingerprints;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionError;

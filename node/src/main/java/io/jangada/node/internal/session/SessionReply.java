@@ -2,6 +2,7 @@ package io.jangada.node.internal.session;
 
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
 

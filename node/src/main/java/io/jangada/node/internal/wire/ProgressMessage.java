@@ -1,7 +1,5 @@
 package io.jangada.node.internal.wire;
 
-import io.jangada.node.internal.progress.ApplyMonitor;
-
 /** A message by which a leader learns how far a follower has applied. */
 public sealed interface ProgressMessage {
     /** The term of the leader that asks. */
@@ -14,7 +12,7 @@ public sealed interface ProgressMessage {
 
     sealed interface Response extends ProgressMessage {}
 
-    /** {@code behind} is the sender's {@link ApplyMonitor#isBehind}. */
+    /** {@code behind} is whether the sender applies too slowly to lead. */
     record Report(long term, long sequence, long appliedIndex, boolean behind)
             implements Response {}
 

@@ -8,6 +8,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;

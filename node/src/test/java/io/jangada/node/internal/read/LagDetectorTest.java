@@ -2,7 +2,7 @@ package io.jangada.node.internal.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.internal.apply.ProposalId;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;

@@ -13,6 +13,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionError;

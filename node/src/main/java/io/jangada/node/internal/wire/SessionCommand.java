@@ -1,4 +1,4 @@
-package io.jangada.node.internal.session;
+package io.jangada.node.internal.wire;
 
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -36,7 +36,7 @@ public sealed interface SessionCommand {
             return new Open((int) idleTimeout.plusMillis(1).minusNanos(1).toMillis());
         }
 
-        static void requireValid(Duration idleTimeout) {
+        public static void requireValid(Duration idleTimeout) {
             if (idleTimeout.compareTo(SessionLimits.IDLE_TIMEOUT_MIN) < 0
                     || idleTimeout.compareTo(SessionLimits.IDLE_TIMEOUT_MAX) > 0) {
                 throw new IllegalArgumentException(

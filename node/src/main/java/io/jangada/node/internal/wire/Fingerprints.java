@@ -1,15 +1,15 @@
-package io.jangada.node.internal.session;
+package io.jangada.node.internal.wire;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** Hashes of 64 bits. */
-final class Fingerprints {
+public final class Fingerprints {
     private Fingerprints() {}
 
     /** Returns the first eight bytes of the SHA-256 of the remaining bytes. */
-    static long of(ByteBuffer bytes) {
+    public static long of(ByteBuffer bytes) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(bytes);

@@ -1,4 +1,4 @@
-package io.jangada.node.internal.apply;
+package io.jangada.node.internal.wire;
 
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -28,7 +28,7 @@ public record Fragment(ProposalId id, int commandBytes, int offset, Bytes part) 
     }
 
     /** Returns null if the payload is not a well-formed fragment. */
-    static @Nullable Fragment decode(Payload payload) {
+    public static @Nullable Fragment decode(Payload payload) {
         if (payload.size() <= HEADER_BYTES) {
             return null;
         }
@@ -48,12 +48,12 @@ public record Fragment(ProposalId id, int commandBytes, int offset, Bytes part) 
     }
 
     /** Whether a payload that starts with {@code id} is a fragment rather than a whole command. */
-    static boolean isMarked(ProposalId id) {
+    public static boolean isMarked(ProposalId id) {
         return id.sequence() < 0;
     }
 
     /** The offset of the next fragment. */
-    int end() {
+    public int end() {
         return offset + part.size();
     }
 }

@@ -1,4 +1,4 @@
-package io.jangada.node.internal.apply;
+package io.jangada.node.internal.wire;
 
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * counts that boot's proposals from 1. The id forms the first 24 bytes of every COMMAND payload, as
  * three big-endian longs.
  *
- * @param session true if the command is a {@link io.jangada.node.internal.session.SessionCommand},
+ * @param session true if the command is a {@link io.jangada.node.internal.wire.SessionCommand},
  *     which bit 62 of the encoded sequence number marks
  */
 public record ProposalId(ServerId member, long boot, long sequence, boolean session) {
@@ -44,12 +44,12 @@ public record ProposalId(ServerId member, long boot, long sequence, boolean sess
         return new Payload(Payload.Kind.COMMAND, Bytes.owned(buffer.array()));
     }
 
-    static ProposalId of(Payload payload) {
+    public static ProposalId of(Payload payload) {
         ByteBuffer buffer = payload.bytes().buffer();
         return decode(new ServerId(buffer.getLong()), buffer.getLong(), buffer.getLong());
     }
 
-    static Bytes command(Payload payload) {
+    public static Bytes command(Payload payload) {
         return payload.bytes().slice(BYTES, payload.bytes().size());
     }
 }

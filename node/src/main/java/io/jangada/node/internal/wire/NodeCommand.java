@@ -1,5 +1,6 @@
-package io.jangada.node.internal.apply;
+package io.jangada.node.internal.wire;
 
+import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 
@@ -19,10 +20,10 @@ public record NodeCommand(int clusterVersion, int type, Bytes body) {
     /**
      * Raises the cluster version to {@link #clusterVersion}; see {@link NodeState#raiseCommand}.
      */
-    static final int RAISE_VERSION = 1;
+    public static final int RAISE_VERSION = 1;
 
     /** Ends idle client sessions; see {@link NodeState#expireSessionsCommand}. */
-    static final int EXPIRE_SESSIONS = 2;
+    public static final int EXPIRE_SESSIONS = 2;
 
     /** Whether a COMMAND payload is a node command. */
     public static boolean isNodeCommand(Payload payload) {
