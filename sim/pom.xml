@@ -14,7 +14,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The tools of the command line. Applications use the other packages. -->
-    <undocumented.packages>*.explore,*.history,*.load,*.model,*.mutants,*.nemesis,*.script,*.storage,*.internal</undocumented.packages>
+    <undocumented.packages>*.explore,*.history,*.load,*.model,*.mutants,*.nemesis,*.script,*.storage,*.load.*,*.explore.*,*.internal,*.internal.*</undocumented.packages>
     <!-- Tests run two seeds at a time, each with the disks of up to seven members in memory, and have used 0.8 GiB. -->
     <test.heap>2g</test.heap>
   </properties>

@@ -245,15 +245,15 @@ final class ArchitectureRules {
     }
 
     /**
-     * Packages form no cycles, except that a module's root package may wire its own internal
-     * packages, and {@code Main} may start the command line. Both use the API in the root package.
+     * Packages form no cycles, except that a facade may wire internal packages, and {@code Main}
+     * may start the command line. Both use the facade's value types and ports.
      */
     static ArchRule noCycles() {
         return slices().matching("io.jangada.(**)")
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(
-                        resideInAPackage("io.jangada.*"),
+                        DescribedPredicate.not(resideInAPackage("..internal..")),
                         resideInAPackage("io.jangada.*.internal.."))
                 .ignoreDependency(simpleName("Main"), resideInAPackage("io.jangada.client.cli.."))
                 .allowEmptyShould(true);

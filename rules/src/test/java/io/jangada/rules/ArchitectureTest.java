@@ -109,8 +109,16 @@ final class ArchitectureTest {
     void simulatedRunDependsOnlyOnItsSeed() {
         DescribedPredicate<JavaClass> run =
                 JavaClass.Predicates.resideInAnyPackage(
-                        Stream.of("chance", "check", "disk", "load", "model", "seed", "world")
-                                .map("io.jangada.sim."::concat)
+                        Stream.of(
+                                        "chance",
+                                        "check",
+                                        "disk",
+                                        "internal",
+                                        "load",
+                                        "model",
+                                        "seed",
+                                        "world")
+                                .map(name -> "io.jangada.sim." + name + "..")
                                 .toArray(String[]::new));
         JavaClasses classes = ProjectModule.SIM.classes().that(run);
         assertThat(classes).hasSizeGreaterThan(50);

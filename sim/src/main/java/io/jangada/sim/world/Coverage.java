@@ -22,7 +22,7 @@ public final class Coverage {
     }
 
     /** Records the hash of a cluster state; see {@link StateCoverage}. */
-    void recordState(long state) {
+    public void recordState(long state) {
         states.add(state);
     }
 

@@ -1,5 +1,15 @@
 package io.jangada.sim.world;
 
+import io.jangada.sim.internal.cluster.BootHandshakes;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.Release;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.extension.DurableMachines;
+import io.jangada.sim.internal.extension.ProgressCheck;
+import io.jangada.sim.internal.extension.ReadinessCheck;
+import io.jangada.sim.internal.extension.ShortcutEnvironment;
+import io.jangada.sim.internal.extension.VersionAdvertisements;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.EnumSet;
@@ -15,16 +25,16 @@ public final class Features<R> {
     /** The share of runs on the heap, where {@link Variant#alsoRunsOnHeap}. */
     private static final double ON_HEAP = 0.4;
 
-    private final World<R> world;
+    private final SimWorld<R> world;
     private Profile profile = Profile.SHIPPED;
     private boolean onHeap;
     final Set<Variant> variants = EnumSet.noneOf(Variant.class);
     boolean latestVersion;
     boolean mixedShortcuts;
-    boolean alwaysUsesLeases;
+    private boolean alwaysUsesLeases;
     @Nullable Function<MachineStorage.Host, MachineStorage<R>> storage;
 
-    Features(World<R> world) {
+    Features(SimWorld<R> world) {
         this.world = world;
     }
 
@@ -53,7 +63,14 @@ public final class Features<R> {
         alwaysUsesLeases = true;
     }
 
-    boolean isShipped() {
+    SessionTableCheck checkSessions() {
+        if (world.find(SessionTableCheck.class).isEmpty()) {
+            world.add(new SessionTableCheck(world));
+        }
+        return world.find(SessionTableCheck.class).orElseThrow();
+    }
+
+    private boolean isShipped() {
         return profile == Profile.SHIPPED;
     }
 
@@ -61,7 +78,7 @@ public final class Features<R> {
         return variants.contains(Variant.ROLLING_UPGRADE) || variants.contains(Variant.OLD_RELEASE);
     }
 
-    boolean canRaiseClusterVersion() {
+    private boolean canRaiseClusterVersion() {
         return isShipped()
                 || latestVersion
                 || mixesReleases()
@@ -70,8 +87,10 @@ public final class Features<R> {
 
     /** Adds the extensions to the world. A variant may look up those before it. */
     void install() {
+        world.shipped = isShipped();
+        world.clusterVersionMayRise = canRaiseClusterVersion();
         if (isShipped()) {
-            var unused = world.checkSessions();
+            checkSessions();
             if (world.workload() instanceof StoreWorkload<R> store) {
                 store.enableSessions();
                 if (storage == null && !onHeap) {
@@ -94,12 +113,10 @@ public final class Features<R> {
             world.add(world.handshakes());
         }
         if (isShipped() || mixedShortcuts) {
-            world.add(new ShortcutEnvironment(world, mixedShortcuts));
+            world.add(new ShortcutEnvironment(world, mixedShortcuts, alwaysUsesLeases));
         }
         if (isShipped()) {
             world.add(new ProgressCheck(world));
-        }
-        if (isShipped()) {
             world.add(new ReadinessCheck(world));
         }
         for (Variant variant : variants) {

@@ -25,16 +25,17 @@ public final class MinimumActivity {
     public static final long LEADERS = 2;
 
     /** The clients stop after this much extra time, even if the minimum is not reached. */
-    static final long EXTENSION_MAX_NANOS = 600_000_000_000L;
+    public static final long EXTENSION_MAX_NANOS = 600_000_000_000L;
 
     /** The coverage counters of the two cases in which a run cannot heal and need not. */
-    static final String NO_MAJORITY = "no majority left";
+    public static final String NO_MAJORITY = "no majority left";
 
-    static final String EXCUSED = "excused: a majority has a tail that only a leader repairs";
+    public static final String EXCUSED =
+            "excused: a majority has a tail that only a leader repairs";
 
     private MinimumActivity() {}
 
-    static boolean isReached(long events, long acknowledged) {
+    public static boolean isReached(long events, long acknowledged) {
         return events >= EVENTS && acknowledged >= WRITES;
     }
 

@@ -6,6 +6,8 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -71,7 +73,7 @@ public final class SessionLifetimeCheck {
         }
     }
 
-    private final World<?> world;
+    private final SimWorld<?> world;
     private final Map<EntryId, Expiry> proposedExpiries = new LinkedHashMap<>();
     private final TreeMap<Long, Expiry> committedExpiries = new TreeMap<>();
     private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
@@ -81,7 +83,7 @@ public final class SessionLifetimeCheck {
     private long tableIndex;
     private long committedIndex;
 
-    SessionLifetimeCheck(World<?> world) {
+    SessionLifetimeCheck(SimWorld<?> world) {
         this.world = world;
     }
 

@@ -9,6 +9,10 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.MonitoredStateMachine;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -29,14 +33,14 @@ final class SessionTableCheck implements Extension {
 
     private record Request(SessionId session, long sequence) {}
 
-    private final World<?> world;
+    private final SimWorld<?> world;
     private final SessionLifetimeCheck lifetimes;
     private final Map<Request, Long> executedAt = new LinkedHashMap<>();
     private final Map<Long, Long> tableDigests = new LinkedHashMap<>();
     private final boolean[] downloaded;
     private long highestApplied;
 
-    SessionTableCheck(World<?> world) {
+    SessionTableCheck(SimWorld<?> world) {
         this.world = world;
         this.lifetimes = new SessionLifetimeCheck(world);
         this.downloaded = new boolean[world.hosts().size()];

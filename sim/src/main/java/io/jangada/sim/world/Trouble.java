@@ -195,15 +195,7 @@ public sealed interface Trouble {
      * fault.
      */
     record DiskFault(long at, int member, SimDisk.Kind kind, String file, SimDisk.Fault fault)
-            implements Trouble {
-        /** Returns whether the operation reports success despite the fault. */
-        boolean isSilent() {
-            return switch (fault) {
-                case LOST, MISDIRECTED, STALE -> true;
-                case NONE, IO_ERROR, NO_SPACE, SHORT, UNREADABLE -> false;
-            };
-        }
-    }
+            implements Trouble {}
 
     /**
      * The operation of this kind with this number fails with an I/O error. The next operation has

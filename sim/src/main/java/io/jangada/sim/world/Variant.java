@@ -1,6 +1,17 @@
 package io.jangada.sim.world;
 
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.LogDamageInjector;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.cluster.SnapshotFailures;
+import io.jangada.sim.internal.extension.ApplyStalls;
+import io.jangada.sim.internal.extension.DiskRollbacks;
+import io.jangada.sim.internal.extension.FoundingAccidents;
+import io.jangada.sim.internal.extension.PriorityReturns;
+import io.jangada.sim.internal.extension.RollingUpgrade;
+import io.jangada.sim.internal.extension.StoreDamageInjector;
+import io.jangada.sim.internal.extension.StoreOperator;
 
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +55,7 @@ public enum Variant {
     LOST_STORE;
 
     /** Creates the extension, before any host has started. */
-    <R> Extension extension(World<R> world) {
+    <R> Extension extension(SimWorld<R> world) {
         return switch (this) {
             case NONE -> new Extension() {};
             case OLD_RELEASE -> RollingUpgrade.stalled(world);

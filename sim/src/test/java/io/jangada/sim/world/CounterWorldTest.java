@@ -9,6 +9,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
 

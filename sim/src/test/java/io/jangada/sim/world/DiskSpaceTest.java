@@ -10,6 +10,7 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;
+import io.jangada.sim.internal.cluster.SimHost;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,10 +45,10 @@ final class DiskSpaceTest {
                 new SnapshotPolicy(
                         bytes, 1 << 20, 3600 * SECOND, SEGMENT, 1 << 20, 1 << 30, SECOND);
         World<Long> world = world(1, policy, 40 * SECOND);
-        SimHost<Long> host = world.hosts().getFirst();
+        SimHost<Long> host = world.state().hosts().getFirst();
         // Between two restarts the member writes less than the policy's bytes.
         for (long at = 4 * SECOND; restarts && at < 40 * SECOND; at += 4 * SECOND) {
-            world.eventQueue().at(at, () -> host.crashAndRestart(true, 10 * MS));
+            world.state().eventQueue().at(at, () -> host.crashAndRestart(true, 10 * MS));
         }
         List<Long> journalBytes = new ArrayList<>();
         sample(
@@ -66,9 +67,11 @@ final class DiskSpaceTest {
         // Once the disk has refused a segment, a snapshot of this size would not fit any more.
         writer.paddingBytes = (int) SEGMENT;
         World<Long> world = world(3, SnapshotPolicy.DEFAULT, 20 * SECOND);
-        world.hosts().forEach(host -> host.disk.setCapacity(8 * SEGMENT + SMALL_FILES));
+        world.state().hosts().forEach(host -> host.disk.setCapacity(8 * SEGMENT + SMALL_FILES));
         List<Boolean> full = new ArrayList<>();
-        sample(world, () -> world.hosts().forEach(host -> full.add(member(host).isDiskFull())));
+        sample(
+                world,
+                () -> world.state().hosts().forEach(host -> full.add(member(host).isDiskFull())));
 
         run(world);
 
@@ -80,7 +83,7 @@ final class DiskSpaceTest {
     @ValueSource(ints = {1, 3})
     void freesDiskThatFillsWithEverySegment(int members) {
         World<Long> world = world(members, SnapshotPolicy.DEFAULT, 20 * SECOND);
-        world.hosts().forEach(host -> host.disk.setCapacity(3 * SEGMENT + SMALL_FILES));
+        world.state().hosts().forEach(host -> host.disk.setCapacity(3 * SEGMENT + SMALL_FILES));
 
         run(world);
 
@@ -91,10 +94,11 @@ final class DiskSpaceTest {
     void restartFreesFullDisk() {
         writer.snapshots = false;
         World<Long> world = world(1, SnapshotPolicy.DEFAULT, 20 * SECOND);
-        SimHost<Long> host = world.hosts().getFirst();
+        SimHost<Long> host = world.state().hosts().getFirst();
         host.disk.setCapacity(6 * SEGMENT + SMALL_FILES);
         long[] beforeRestart = new long[1];
-        world.eventQueue()
+        world.state()
+                .eventQueue()
                 .at(
                         10 * SECOND,
                         () -> {
@@ -114,10 +118,11 @@ final class DiskSpaceTest {
         writer.snapshots = false;
         writer.pauseNanos = 100 * MS;
         World<Long> world = world(3, SnapshotPolicy.DEFAULT, 90 * SECOND);
-        SimHost<Long> host = world.hosts().getLast();
+        SimHost<Long> host = world.state().hosts().getLast();
         host.disk.setCapacity(4 * SEGMENT + SMALL_FILES);
         long[] stalledAt = new long[1];
-        world.eventQueue()
+        world.state()
+                .eventQueue()
                 .at(
                         40 * SECOND,
                         () -> {
@@ -126,7 +131,8 @@ final class DiskSpaceTest {
                             stalledAt[0] = member(host).status().durableIndex();
                             writer.snapshots = true;
                         });
-        world.eventQueue()
+        world.state()
+                .eventQueue()
                 .at(
                         89 * SECOND,
                         () ->
@@ -145,8 +151,8 @@ final class DiskSpaceTest {
     }
 
     private static void sample(World<Long> world, Runnable probe) {
-        for (long at = SECOND; at < world.setup().troubled(); at += 20 * MS) {
-            world.eventQueue().at(at, probe);
+        for (long at = SECOND; at < world.state().setup().troubled(); at += 20 * MS) {
+            world.state().eventQueue().at(at, probe);
         }
     }
 

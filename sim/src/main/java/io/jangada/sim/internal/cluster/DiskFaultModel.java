@@ -1,0 +1,200 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Trouble;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+
+/**
+ * The fault model of one host's disk: its latency, whether it is full, and which operations fail
+ * next.
+ */
+final class DiskFaultModel implements SimDisk.Faults {
+    /** Thrown out of a disk operation to simulate a crash or a power cut at that point. */
+    static final class SimulatedCrash extends Error {
+        private static final long serialVersionUID = 1;
+
+        SimulatedCrash() {
+            super("simulated crash during a disk operation", null, false, false);
+        }
+    }
+
+    /** A file that a member writes all the time, never fsyncs, and can do without. */
+    static final String COMMIT_HINT = "commit";
+
+    private final SimWorld<?> world;
+    private final Choice choice;
+    private final CrashPointInjector crashPoints;
+    private final List<Trouble.DiskFault> pendingFaults = new ArrayList<>();
+    private final List<Trouble.NthFault> numberedFaults = new ArrayList<>();
+    private final EnumMap<SimDisk.Kind, Long> counts = new EnumMap<>(SimDisk.Kind.class);
+    private long faultReportedAt;
+    private long faultInjectedAt = -1;
+    private double slowdown = 1;
+    private long slowUntil;
+    private long fullUntil;
+    private int operationsLeft = -1;
+    private boolean faulted;
+
+    DiskFaultModel(SimWorld<?> world, Choice choice, CrashPointInjector crashPoints) {
+        this.world = world;
+        this.choice = choice;
+        this.crashPoints = crashPoints;
+    }
+
+    Choice choice() {
+        return choice;
+    }
+
+    void slowDown(double factor, long until) {
+        slowdown = factor;
+        slowUntil = until;
+    }
+
+    void setFullUntil(long until) {
+        fullUntil = until;
+    }
+
+    void add(Trouble.DiskFault fault) {
+        pendingFaults.add(fault);
+    }
+
+    void add(Trouble.NthFault fault) {
+        numberedFaults.add(fault);
+    }
+
+    /** Ends all faults of this disk. */
+    void heal() {
+        pendingFaults.clear();
+        numberedFaults.clear();
+        slowUntil = 0;
+        fullUntil = 0;
+        crashPoints.heal();
+    }
+
+    /** Returns whether a fault has taken effect since the last {@link #clearFaulted}. */
+    boolean hasFaulted() {
+        return faulted;
+    }
+
+    void clearFaulted() {
+        faulted = false;
+    }
+
+    /**
+     * Marks the start of recovery, which is interrupted after this many disk operations; -1 for no
+     * interruption.
+     */
+    void beginRecovery(int operations) {
+        operationsLeft = operations;
+    }
+
+    void endRecovery() {
+        operationsLeft = -1;
+    }
+
+    @Override
+    public SimDisk.Fault next(SimDisk.Kind kind, String file) {
+        if (operationsLeft >= 0 && operationsLeft-- == 0) {
+            throw new SimulatedCrash();
+        }
+        if (file.equals(COMMIT_HINT)) {
+            return SimDisk.Fault.NONE; // It would use up the faults that are meant for the log.
+        }
+        crashPoints.beforeOperation(kind, file);
+        if (countAndCheckNumberedFault(kind)) {
+            recordFault();
+            world.coverage().count("disk fails at a number");
+            return SimDisk.Fault.IO_ERROR;
+        }
+        Trouble.DiskFault due = takeDueFault(kind, file);
+        if (due != null) {
+            recordFault();
+            world.coverage().count("took effect DiskFault");
+            world.coverage().count("disk " + due.fault() + " at " + kind);
+            return due.fault();
+        }
+        if (kind == SimDisk.Kind.CREATE && fullUntil > world.eventQueue().now()) {
+            recordFault();
+            world.coverage().count("took effect FullDisk");
+            return SimDisk.Fault.NO_SPACE;
+        }
+        return SimDisk.Fault.NONE;
+    }
+
+    private void recordFault() {
+        faulted = true;
+        faultInjectedAt = world.eventQueue().now();
+        faultReportedAt = Math.max(faultReportedAt, faultInjectedAt);
+    }
+
+    /** Returns the latest time at which a fault was reported to the member. */
+    long faultReportedAt() {
+        return faultReportedAt;
+    }
+
+    private boolean countAndCheckNumberedFault(SimDisk.Kind kind) {
+        if (numberedFaults.isEmpty()) {
+            return false;
+        }
+        long number = counts.merge(kind, 1L, Long::sum);
+        return numberedFaults.stream()
+                .anyMatch(fault -> fault.kind() == kind && fault.number() == number);
+    }
+
+    private Trouble.@Nullable DiskFault takeDueFault(SimDisk.Kind kind, String file) {
+        for (int i = 0; i < pendingFaults.size(); i++) {
+            if (pendingFaults.get(i).kind() == kind
+                    && file.startsWith(pendingFaults.get(i).file())
+                    && !wouldLoseTail(pendingFaults.get(i))) {
+                return pendingFaults.remove(i);
+            }
+        }
+        return null;
+    }
+
+    /** No log can detect that its own tail was lost, so such a fault waits for the power cut. */
+    private boolean wouldLoseTail(Trouble.DiskFault fault) {
+        return isSilent(fault)
+                && fault.kind() == SimDisk.Kind.WRITE
+                && world.isPowerCutNear(fault.member());
+    }
+
+    @Override
+    public long latency(SimDisk.Kind kind, String file, long bytes) {
+        long latencyNanos = drawLatencyNanos();
+        if (faultInjectedAt == world.eventQueue().now()) {
+            // A failed write is reported when it completes, which can be after other operations.
+            faultReportedAt = Math.max(faultReportedAt, faultInjectedAt + latencyNanos);
+        }
+        return latencyNanos;
+    }
+
+    private long drawLatencyNanos() {
+        Setup.Pace pace = world.setup().pace();
+        double nanos = (double) choice.spread(pace.diskMin(), pace.diskMax());
+        if (slowUntil > world.eventQueue().now()) {
+            world.coverage().count("took effect SlowDisk");
+            // A stalled operation completes as soon as the slowdown ends.
+            return (long)
+                    Math.min(
+                            nanos * slowdown,
+                            (double) (slowUntil - world.eventQueue().now()) + nanos);
+        }
+        return (long) nanos;
+    }
+
+    /** Returns whether the operation reports success despite the fault. */
+    static boolean isSilent(Trouble.DiskFault fault) {
+        return switch (fault.fault()) {
+            case LOST, MISDIRECTED, STALE -> true;
+            case NONE, IO_ERROR, NO_SPACE, SHORT, UNREADABLE -> false;
+        };
+    }
+}

@@ -1,0 +1,129 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Member;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.world.MachineStorage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Connects one host to its {@link MachineStorage}: starts, crashes and background flushes. */
+public final class DurableHost<R> implements MachineStorage.Host {
+    private static final long FLUSH_DELAY_MIN_NANOS = 2_000_000;
+    private static final long FLUSH_DELAY_MAX_NANOS = 3_000_000_000L;
+    private static final double CRASH_AT_POINT = 0.1;
+
+    private final SimWorld<R> world;
+    private final SimHost<R> host;
+    private final Choice choice;
+    private final DurabilityCheck check;
+    private final MachineStorage<R> storage;
+    private final StoreDamage damage;
+
+    /** The longest time that a flush of this host takes. */
+    private final long flushDelayNanos;
+
+    private @Nullable MonitoredDurableMachine<R> machine;
+
+    public DurableHost(
+            SimWorld<R> world,
+            SimHost<R> host,
+            Choice choice,
+            DurabilityCheck check,
+            Function<MachineStorage.Host, MachineStorage<R>> storage) {
+        this.world = world;
+        this.host = host;
+        this.choice = choice;
+        this.check = check;
+        this.damage = new StoreDamage(host.number);
+        this.flushDelayNanos = choice.spread(10 * FLUSH_DELAY_MIN_NANOS, FLUSH_DELAY_MAX_NANOS);
+        this.storage = storage.apply(this);
+    }
+
+    public StoreDamage damage() {
+        return damage;
+    }
+
+    @Override
+    public boolean isDamaged() {
+        return damage.isPresent();
+    }
+
+    public DurabilityCheck check() {
+        return check;
+    }
+
+    @Override
+    public Choice choice() {
+        return choice;
+    }
+
+    @Override
+    public void crashPoint(DurableCase reached) {
+        if (host.isUp()
+                && world.eventQueue().now() < world.setup().troubled()
+                && choice.happens(CRASH_AT_POINT)) {
+            world.trace("!", host.id, reached.label());
+            check.count(reached);
+            throw new DiskFaultModel.SimulatedCrash();
+        }
+    }
+
+    /** Creates and opens the state machine of the process that is starting. */
+    Position openMachine() {
+        machine = new MonitoredDurableMachine<>(storage.newMachine(), world, host, this);
+        try {
+            return machine.open();
+        } catch (RuntimeException thrown) {
+            world.oracle().report("I21", host.id + " cannot open its intact state: " + thrown);
+            return Position.NONE;
+        }
+    }
+
+    MonitoredStateMachine<R> machine() {
+        return Objects.requireNonNull(machine, "recovery did not open the state machine");
+    }
+
+    void onStarted(Member<R> member) {
+        storage.onStarted(new SimProcess<>(world, host, this, member));
+    }
+
+    public boolean discardsOwnState() {
+        return storage.discardsOwnState();
+    }
+
+    public void scheduleFlush() {
+        world.eventQueue()
+                .after(
+                        choice.between(FLUSH_DELAY_MIN_NANOS, flushDelayNanos),
+                        () -> {
+                            storage.completeFlushes();
+                            scheduleFlush();
+                        });
+    }
+
+    void crash(boolean powerCut) {
+        machine = null;
+        storage.crash(powerCut);
+    }
+
+    /** Discards the state machine's state while the host is down. */
+    public void discardState() {
+        storage.discard();
+        damage.clear();
+        check.onStateLost();
+    }
+
+    /** Stops the member, discards its state machine's state, and starts it again. */
+    public void loseState() {
+        world.trace("!", host.id, "loses the state of its state machine");
+        host.crash();
+        discardState();
+        world.eventQueue()
+                .after(choice.between(1, world.setup().core().electionTimeoutMin()), host::start);
+    }
+}

@@ -1,0 +1,81 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Members;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.sim.world.Features;
+import io.jangada.sim.world.World;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A part of a run beside its hosts and its scene's faults: an operator, an accident, a handshake or
+ * a check. {@link Features} lists those of a run, and {@link World} calls them in that order.
+ *
+ * <p>An extension draws from its own {@link World#choice stream}, reports to {@link World#oracle},
+ * and adds a liveness condition with {@link World#withHealingGoal}.
+ */
+public interface Extension {
+    /** Called once, after the first start of all hosts. */
+    default void begin() {}
+
+    /** Called after recovery, while disk faults still interrupt the start. A throw refuses it. */
+    default void onBoot(SimHost<?> host, Identity identity) throws IOException {}
+
+    /** Called before the member is assembled. */
+    default void onRecovered(SimHost<?> host, Opening.Recovered recovered) {}
+
+    /** Called after the member is assembled, before any of its parts runs. */
+    default void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {}
+
+    /** Called after each step of a member's core. */
+    default void onStep(
+            SimHost<?> host,
+            Raft raft,
+            Input input,
+            List<Payload> payloads,
+            List<Output> outputs) {}
+
+    /** Called after each turn of any part of a member. */
+    default void onAgentRun(SimHost<?> host) {}
+
+    default void onCrash(SimHost<?> host) {}
+
+    /** Called when a partition cuts the link in this direction. */
+    default void onCut(SimHost<?> from, SimHost<?> to) {}
+
+    /** Called when {@code to} has accepted the boot of {@code from}. */
+    default void onConnected(SimHost<?> from, SimHost<?> to) {}
+
+    /** Returns false to drop a frame that is sent. Later extensions then do not see it. */
+    default boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+        return true;
+    }
+
+    /** Returns false to drop a frame that arrives. Later extensions then do not see it. */
+    default boolean onArrival(SimHost<?> from, SimHost<?> to, Frame frame) {
+        return true;
+    }
+
+    /** Returns whether the member had the right to stop itself for this reason (I23). */
+    default boolean acceptStop(SimHost<?> host, String reason) {
+        return false;
+    }
+
+    /** Returns false if the operator must not change the membership to {@code next} now. */
+    default boolean admitChange(Members next) {
+        return true;
+    }
+
+    /** Whether no host may stay down in the healing phase. */
+    default boolean needsAllHosts() {
+        return false;
+    }
+}

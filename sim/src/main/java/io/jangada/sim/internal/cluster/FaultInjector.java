@@ -1,0 +1,270 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.ChangeOutcome;
+import io.jangada.node.Member;
+import io.jangada.node.ReadMode;
+import io.jangada.raft.Members;
+import io.jangada.sim.world.Trouble;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Injects the scheduled faults into a running simulation, and counts which take effect. */
+final class FaultInjector<R> {
+    /** The time within which a cluster should have a leader after all hosts regain power. */
+    private static final long LEADER_DEADLINE_NANOS = 5_000_000_000L;
+
+    /** How many times, and at which interval, a power cut polls for a disk with pending writes. */
+    private static final int POLLS_MAX = 200;
+
+    private static final long POLL_NANOS = 500_000;
+
+    private final SimWorld<R> world;
+
+    /** The latest end of any fault so far. */
+    private long busyUntil;
+
+    /** The faults that wait for the next leader. */
+    private final List<Trouble.Elected> waiting = new ArrayList<>();
+
+    FaultInjector(SimWorld<R> world) {
+        this.world = world;
+    }
+
+    /** Called when a member becomes the leader. */
+    void onLeaderElected() {
+        for (Trouble.Elected each : waiting) {
+            world.eventQueue().after(each.later(), () -> inject(each.then()));
+        }
+        waiting.clear();
+    }
+
+    /**
+     * Returns the host with this number. Number 0 is the current leader, or the first host if there
+     * is none.
+     */
+    private SimHost<R> host(int member) {
+        for (SimHost<R> host : world.hosts()) {
+            if (member == 0 ? host.isLeader() : host.number == member - 1) {
+                return host;
+            }
+        }
+        return world.hosts().getFirst();
+    }
+
+    void inject(Trouble fault) {
+        world.trace("!", fault);
+        world.coverage().count("injected " + fault.getClass().getSimpleName());
+        if (fault.at() < busyUntil) {
+            world.coverage().count("overlapped " + fault.getClass().getSimpleName());
+        }
+        busyUntil = Math.max(busyUntil, fault.until());
+        if (apply(fault)) {
+            world.coverage().count("took effect " + fault.getClass().getSimpleName());
+        }
+    }
+
+    /**
+     * Applies a fault and returns whether it took effect. A disk fault takes effect only when the
+     * disk is used, and is counted then.
+     */
+    private boolean apply(Trouble fault) {
+        long now = world.eventQueue().now();
+        return switch (fault) {
+            case Trouble.Crash(var at, int member, long down) -> {
+                boolean up = host(member).isUp();
+                restartAfter(down, host(member));
+                host(member).crash();
+                yield up;
+            }
+            case Trouble.PowerCut cut -> powerCut(cut);
+            case Trouble.CutOffStart(var at, int member, int operations) -> {
+                cutOffStart(host(member), operations);
+                yield true;
+            }
+            case Trouble.CrashInside crash -> {
+                host(crash.member()).crashPoints.arm(crash);
+                if (crash.activity() == Trouble.Activity.RECOVERY) {
+                    host(crash.member()).crashAndRestart(crash.power(), crash.down());
+                }
+                yield true;
+            }
+            case Trouble.Interrupt interrupt -> {
+                new SnapshotTransferFault(world, host(interrupt.member()), interrupt).begin();
+                yield true;
+            }
+            case Trouble.Pause(var at, int member, long length) -> {
+                host(member).pauseUntil(now + length);
+                yield host(member).isUp();
+            }
+            case Trouble.Drift(var at, int member, double rate) -> {
+                host(member).clock.setRate(now, rate);
+                yield true;
+            }
+            case Trouble.Leap(var at, int member, long by) -> {
+                host(member).clock.jump(now, by);
+                yield host(member).isUp();
+            }
+            case Trouble.Cut ignored -> injectNetworkFault(fault, now);
+            case Trouble.Clog ignored -> injectNetworkFault(fault, now);
+            case Trouble.Reset ignored -> injectNetworkFault(fault, now);
+            case Trouble.Storm ignored -> injectNetworkFault(fault, now);
+            case Trouble.SlowDisk ignored -> injectDiskFault(fault, now);
+            case Trouble.DiskFault ignored -> injectDiskFault(fault, now);
+            case Trouble.NthFault ignored -> injectDiskFault(fault, now);
+            case Trouble.FullDisk ignored -> injectDiskFault(fault, now);
+            case Trouble.Rot(var at, int member) -> {
+                SimHost<R> host = host(member);
+                host.corruptOnNextStart = true;
+                host.crash();
+                restartAfter(world.setup().core().electionTimeoutMin(), host);
+                yield true;
+            }
+            case Trouble.Transfer(var at, int member) -> transfer(member);
+            case Trouble.Change change -> change(change);
+            case Trouble.Read(var at, int member) -> read(host(member).member());
+            case Trouble.Elected elected -> waiting.add(elected);
+        };
+    }
+
+    private void restartAfter(long down, SimHost<R> host) {
+        world.eventQueue().after(down, host::start);
+    }
+
+    private void cutOffStart(SimHost<R> host, int operations) {
+        host.interruptStartAfter = operations;
+        host.powerCut();
+        restartAfter(world.setup().core().heartbeat(), host);
+    }
+
+    private boolean powerCut(Trouble.PowerCut cut) {
+        List<SimHost<R>> hosts = cut.members().stream().map(this::host).toList();
+        boolean anyUp = hosts.stream().anyMatch(SimHost::isUp);
+        powerCut(hosts, cut.down(), POLLS_MAX);
+        return anyUp;
+    }
+
+    /** Cuts the power as soon as one of the disks has pending writes, or after the last poll. */
+    private void powerCut(List<SimHost<R>> hosts, long down, int pollsLeft) {
+        if (pollsLeft > 0 && hosts.stream().noneMatch(SimHost::hasPendingWrites)) {
+            world.eventQueue().after(POLL_NANOS, () -> powerCut(hosts, down, pollsLeft - 1));
+            return;
+        }
+        for (SimHost<R> host : hosts) {
+            host.powerCut();
+            restartAfter(down, host);
+        }
+        if (hosts.size() == world.hosts().size()) {
+            world.eventQueue().after(down + LEADER_DEADLINE_NANOS, this::countLeaderAfterPowerCut);
+        }
+    }
+
+    /** Returns false: a disk fault takes effect only when the member next uses its disk. */
+    private boolean injectDiskFault(Trouble fault, long now) {
+        switch (fault) {
+            case Trouble.SlowDisk(var at, long length, int member, double times) ->
+                    host(member).diskFaults.slowDown(times, now + length);
+            case Trouble.DiskFault diskFault -> {
+                host(diskFault.member()).corrupted |= DiskFaultModel.isSilent(diskFault);
+                host(diskFault.member()).diskFaults.add(diskFault);
+            }
+            case Trouble.NthFault nth -> host(nth.member()).diskFaults.add(nth);
+            case Trouble.FullDisk(var at, long length, int member) ->
+                    host(member).diskFaults.setFullUntil(now + length);
+            default -> throw new IllegalArgumentException(fault + " is not a disk fault");
+        }
+        return false;
+    }
+
+    private boolean injectNetworkFault(Trouble fault, long now) {
+        SimNetwork network = world.network();
+        return switch (fault) {
+            case Trouble.Cut cut -> {
+                for (Trouble.Link link : cut.links()) {
+                    network.cut(
+                            host(link.from()).number, host(link.to()).number, now + cut.length());
+                    world.onCut(host(link.from()), host(link.to()));
+                }
+                yield !cut.links().isEmpty();
+            }
+            case Trouble.Clog(var at, long length, int one, int other) -> {
+                network.clog(one - 1, other - 1, now + length);
+                yield host(one).isUp() && host(other).isUp();
+            }
+            case Trouble.Reset(var at, int one, int other) -> {
+                network.reset(one - 1, other - 1);
+                host(one).connectionLost(host(other).id);
+                host(other).connectionLost(host(one).id);
+                yield host(one).isUp() && host(other).isUp();
+            }
+            case Trouble.Storm(
+                            var at,
+                            long length,
+                            double loss,
+                            double duplicates,
+                            double delays) -> {
+                network.storm(loss, duplicates, delays, now + length);
+                yield true;
+            }
+            default -> throw new IllegalArgumentException(fault + " is not a network fault");
+        };
+    }
+
+    private void countLeaderAfterPowerCut() {
+        boolean hasLeader = world.hosts().stream().anyMatch(SimHost::isLeader);
+        world.coverage()
+                .count(
+                        hasLeader
+                                ? "led 5 s after all lost power"
+                                : "not led 5 s after all lost power");
+    }
+
+    private boolean change(Trouble.Change change) {
+        Member<R> target = host(change.asked()).member();
+        if (target == null) {
+            return false;
+        }
+        Members now = target.members();
+        Members next = MembershipChangePlanner.change(now, change, world.hosts().size());
+        if (next == null || !world.admitChange(next)) {
+            return false;
+        }
+        world.coverage().count("change " + change.what());
+        var unused =
+                target.changeMembers(now, next)
+                        .thenAccept(outcome -> {
+                            world.trace("!", change.what(), "ends", outcome);
+                            world.coverage().count("change ends " + name(outcome));
+                        });
+        return true;
+    }
+
+    private static String name(ChangeOutcome outcome) {
+        return switch (outcome) {
+            case ChangeOutcome.Changed() -> "done";
+            case ChangeOutcome.Refused(var why) -> "refused " + why;
+            case ChangeOutcome.Unknown(var why) -> "unknown " + why;
+        };
+    }
+
+    private static boolean read(@Nullable Member<?> target) {
+        if (target != null) {
+            var unused = target.read(ReadMode.LEASE);
+        }
+        return target != null;
+    }
+
+    private boolean transfer(int member) {
+        boolean requested = false;
+        for (SimHost<R> host : world.hosts()) {
+            var running = host.member();
+            if (running != null && host.isLeader()) {
+                var unused = running.transferLeadership(host(member).id);
+                requested = true;
+            }
+        }
+        return requested;
+    }
+}

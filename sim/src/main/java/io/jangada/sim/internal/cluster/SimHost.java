@@ -1,0 +1,617 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.Chance;
+import io.jangada.node.Clock;
+import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.Part;
+import io.jangada.node.StateMachine;
+import io.jangada.node.Stop;
+import io.jangada.node.Transport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Recovery;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.world.Setup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** One simulated machine: its disk, its clock, and the member that runs on it while it is up. */
+public final class SimHost<R> {
+    private static final int DRIVER = 0;
+    private static final int APPLIER = 1;
+    private static final int SNAPSHOT = 2;
+    private static final int FIRST_LANE = 3;
+    private static final List<Lane> LANES = List.of(Lane.values());
+    private static final int CATCH_UP = FIRST_LANE + LANES.size();
+    private static final int AGENT_COUNT = CATCH_UP + 1;
+
+    /** How often an idle agent polls for work, as the product's threads do. */
+    private static final long IDLE_NANOS = 500_000_000;
+
+    private static final long SNAPSHOT_IDLE_NANOS = 50_000_000;
+
+    /** The catch-up worker is only polled. At its own pace it would dominate a quiet run. */
+    private static final long CATCH_UP_IDLE_NANOS = 100_000_000;
+
+    private final SimWorld<R> world;
+    public final int number;
+    public final ServerId id;
+    public final SimClock clock;
+    final CrashPointInjector crashPoints;
+    final DiskFaultModel diskFaults;
+    public final SimDisk disk;
+    private final Choice schedulingRandom;
+    private final Chance memberRandom;
+
+    /** The client calls in flight. Each element fails its call when the member crashes. */
+    final LinkedHashSet<Runnable> calls = new LinkedHashSet<>();
+
+    private @Nullable Member<R> member;
+    private @Nullable MonitoredStateMachine<R> machine;
+    private @Nullable QueueLimitCheck queueLimits;
+    private final List<Part> agents = new ArrayList<>();
+    private final boolean[] woken = new boolean[AGENT_COUNT];
+
+    /** The polling interval of each agent while it is idle. */
+    private final long[] idleNanos = new long[AGENT_COUNT];
+
+    /**
+     * Incremented at each start and crash, so that events scheduled for an earlier process are
+     * dropped.
+     */
+    private int generation;
+
+    private long pausedUntil;
+    private long applyStalledUntil;
+    private @Nullable String fatalReason;
+
+    /** The release of the next process. */
+    public Release release = Release.BARE;
+
+    /** Whether its members take the protocol's shortcuts, if their release has them. */
+    public boolean takesShortcuts;
+
+    /** The guard of the latest process, if that has one. */
+    public @Nullable BootGuard bootGuard;
+
+    /** What the state machine keeps on disk, or null if it is not durable. */
+    public @Nullable DurableHost<R> durable;
+
+    /** The reason why the host no longer starts, or null while it can. */
+    @Nullable String startRefusal;
+
+    /** Whether its files were corrupted, which entitles it to refuse to start. */
+    public boolean corrupted;
+
+    /** Whether to flip a bit before the next start. */
+    boolean corruptOnNextStart;
+
+    /** The number of disk operations after which the next start is interrupted, or -1 for none. */
+    int interruptStartAfter = -1;
+
+    SimHost(SimWorld<R> world, int number, long seed) {
+        this.world = world;
+        this.number = number;
+        this.id = new ServerId(number + 1);
+        this.schedulingRandom = KeyedRandom.of(seed, "threads", number);
+        this.clock = new SimClock(KeyedRandom.of(seed, "clock", number).between(0, 1L << 50));
+        this.crashPoints = new CrashPointInjector(world.coverage(), this::crashSoon);
+        this.diskFaults =
+                new DiskFaultModel(world, KeyedRandom.of(seed, "disk", number), crashPoints);
+        this.disk = new SimDisk(diskFaults, this::scheduleCompletion);
+        this.memberRandom = memberRandom(KeyedRandom.of(seed, "member", number));
+    }
+
+    private static Chance memberRandom(Choice choice) {
+        return new Chance() {
+            @Override
+            public long bits() {
+                return choice.bits() | 1;
+            }
+
+            @Override
+            public long draw(long min, long max) {
+                return choice.between(min, max);
+            }
+        };
+    }
+
+    public boolean isUp() {
+        return member != null;
+    }
+
+    public boolean isLeader() {
+        return member != null && member.status().role() == Standing.LEADER;
+    }
+
+    public @Nullable Member<R> member() {
+        return member;
+    }
+
+    /** Returns the workload's state machine of the last start. */
+    StateMachine<R> machine() {
+        if (machine == null) {
+            throw new IllegalStateException(id + " has never started");
+        }
+        return machine.machine();
+    }
+
+    /** Recovers the disk and starts the member on it. The host stays down if recovery fails. */
+    public void start() {
+        if (member != null || startRefusal != null) {
+            return;
+        }
+        generation++;
+        fatalReason = null;
+        if (corruptOnNextStart) {
+            corruptOnNextStart = false;
+            BitRotInjector damage = world.bitRot();
+            corrupted |=
+                    world.setup().changes()
+                            ? damage.corruptSnapshots(disk)
+                            : damage.corruptOneFile(disk);
+        }
+        if (!corrupted && !diskFaults.hasFaulted()) {
+            world.recoveryCheck().checkInterruptedRecovery(this);
+        }
+        Opening opening;
+        try {
+            diskFaults.beginRecovery(interruptStartAfter);
+            interruptStartAfter = -1;
+            crashPoints.beginRecovery();
+            opening = recordBoot(openOwnDisk());
+        } catch (DiskFaultModel.SimulatedCrash lost) {
+            diskFaults.endRecovery();
+            world.coverage().count("start cut off");
+            disk.killed();
+            crashMachineStorage(crashPoints.isPowerCut());
+            if (crashPoints.isPowerCut()) {
+                disk.powerCut(diskFaults.choice(), mayFindGarbage());
+            }
+            world.eventQueue().after(world.setup().core().electionTimeoutMin(), this::start);
+            return;
+        }
+        diskFaults.endRecovery();
+        crashPoints.endRecovery();
+        switch (opening) {
+            case Opening.Refused(String reason) -> onStartRefused(reason);
+            case Opening.Recovered recovered -> run(recovered);
+        }
+    }
+
+    private Opening recordBoot(Opening opening) {
+        try {
+            if (opening instanceof Opening.Recovered recovered) {
+                world.boot(this, recovered.identity());
+            }
+            return opening;
+        } catch (IOException failure) {
+            return new Opening.Refused(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private void onStartRefused(String reason) {
+        disk.killed();
+        crashMachineStorage(false);
+        if (diskFaults.hasFaulted()) {
+            world.coverage().count("start failed");
+            diskFaults.clearFaulted();
+            world.eventQueue().after(world.setup().core().electionTimeoutMin(), this::start);
+            return;
+        }
+        startRefusal = reason;
+        world.coverage().count("start refused");
+        if (!corrupted) {
+            world.oracle().report("I21", id + " refused to start on an intact disk: " + reason);
+        } else if (!reason.contains("segment-")
+                && disk.files().stream().noneMatch(reason::contains)) {
+            world.oracle()
+                    .report(
+                            "I21",
+                            id + " refused to start without naming the corrupt file: " + reason);
+        }
+    }
+
+    private Opening openOwnDisk() {
+        return open(disk, durable == null ? null : durable::openMachine);
+    }
+
+    /**
+     * Recovers a copy of this host's disk with this member's identity. A durable state machine
+     * counts as having only what it has reported as durable.
+     */
+    public Opening open(Disk copy) {
+        return open(copy, durable == null ? null : durable.check()::durablePosition);
+    }
+
+    private Opening open(Disk opened, @Nullable Supplier<Position> machine) {
+        Identity identity = Identity.expected(7, id, memberRandom.bits(), "simulated");
+        boolean alone = world.setup().voters() == 1 && number == 0;
+        return machine == null
+                ? Recovery.open(opened, identity, alone, world.setup().limits())
+                : Recovery.open(opened, identity, alone, world.setup().limits(), machine);
+    }
+
+    private void crashMachineStorage(boolean powerCut) {
+        if (durable != null) {
+            durable.crash(powerCut);
+        }
+    }
+
+    private void run(Opening.Recovered recovered) {
+        world.recovered(this, recovered);
+        recovered
+                .warnings()
+                .forEach(warning -> RecoveryProbes.countWarning(warning, world.coverage()));
+        MonitoredStateMachine<R> watched = world.machine(this);
+        machine = watched;
+        Config config = world.config(id);
+        queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
+        if (world.clusterVersionMayRise) {
+            queueLimits = queueLimits.withReadsReserve();
+        }
+        agents.clear();
+        Member<R> started = assemble(config, recovered, watched);
+        member = started;
+        world.started(this, started, watched);
+        if (durable != null) {
+            durable.onStarted(started);
+        }
+        agents.add(started.driver());
+        agents.add(started.applier());
+        agents.add(started.snapshotWorker());
+        for (Lane lane : LANES) {
+            agents.add(started.disk(lane));
+        }
+        if (isShipped()) {
+            agents.add(started.catchUpWorker(() -> {}));
+        }
+        for (int agent = 0; agent < agents.size(); agent++) {
+            woken[agent] = false;
+            wake(agent);
+            idleNanos[agent] = idleNanos(agent, config);
+            schedulePoll(agent);
+        }
+    }
+
+    private Member<R> assemble(Config config, Opening.Recovered storage, StateMachine<R> watched) {
+        Transport transport =
+                new SimTransport(world.handshakes().start(id, storage.identity().incarnation()));
+        Clock time = () -> clock.read(world.eventQueue().now());
+        Stop stop = new StopHandler();
+        Member.Wakes wakes =
+                new Member.Wakes(
+                        () -> wake(DRIVER),
+                        () -> wake(APPLIER),
+                        () -> wake(SNAPSHOT),
+                        lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
+        Member.Instruments instruments = WitnessObserver.instruments(world, this);
+        return isShipped()
+                ? Member.assemble(
+                        config,
+                        storage,
+                        watched,
+                        transport,
+                        time,
+                        memberRandom,
+                        stop,
+                        wakes,
+                        instruments,
+                        release.support())
+                : new Member<>(
+                        config,
+                        storage,
+                        watched,
+                        transport,
+                        time,
+                        memberRandom,
+                        stop,
+                        wakes,
+                        instruments,
+                        release.support(),
+                        takesShortcuts && release != Release.OLD);
+    }
+
+    public boolean isShipped() {
+        return world.shipped && takesShortcuts && release != Release.OLD;
+    }
+
+    private static long idleNanos(int agent, Config config) {
+        return switch (agent) {
+            case DRIVER -> config.tick();
+            case SNAPSHOT -> SNAPSHOT_IDLE_NANOS;
+            default -> agent == CATCH_UP ? CATCH_UP_IDLE_NANOS : IDLE_NANOS;
+        };
+    }
+
+    /** Wakes an agent at its polling interval, measured on this host's clock. */
+    private void schedulePoll(int agent) {
+        after(
+                idleNanos[agent],
+                () -> {
+                    wake(agent);
+                    schedulePoll(agent);
+                });
+    }
+
+    /** Schedules an action by this host's clock. It is dropped if the process ends first. */
+    void after(long nanos, Runnable what) {
+        int scheduledGeneration = generation;
+        world.eventQueue()
+                .after(
+                        (long) ((double) nanos / clock.rate()),
+                        () -> {
+                            if (scheduledGeneration == generation && member != null) {
+                                what.run();
+                            }
+                        });
+    }
+
+    private void wake(int agent) {
+        if (woken[agent]) {
+            return;
+        }
+        woken[agent] = true;
+        int scheduledGeneration = generation;
+        Setup.Pace pace = world.setup().pace();
+        long delay = schedulingRandom.spread(pace.threadMin(), pace.threadMax());
+        world.eventQueue().after(delay, () -> runAgent(agent, scheduledGeneration));
+    }
+
+    private void runAgent(int agent, int scheduledGeneration) {
+        if (scheduledGeneration != generation || member == null) {
+            return;
+        }
+        if (pausedUntil > world.eventQueue().now()) {
+            world.eventQueue().at(pausedUntil, () -> runAgent(agent, scheduledGeneration));
+            return;
+        }
+        if (agent == APPLIER && isApplyStalled()) {
+            world.eventQueue().at(applyStalledUntil, () -> runAgent(agent, scheduledGeneration));
+            return;
+        }
+        woken[agent] = false;
+        boolean worked;
+        checkQueueLimits(agent);
+        crashPoints.beginAgentRun();
+        try {
+            worked = agents.get(agent).turn();
+        } catch (DiskFaultModel.SimulatedCrash lost) {
+            crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
+            return;
+        } catch (RuntimeException | Error thrown) {
+            world.oracle().report("I23", id + " threw " + thrown);
+            return;
+        }
+        checkQueueLimits(agent);
+        world.onAgentRun(this, agent);
+        if (fatalReason != null) {
+            world.onFatal(this, fatalReason);
+        } else if (worked) {
+            wake(agent);
+        } else if (agent != CATCH_UP) {
+            scheduleEarlyWake(agent);
+        }
+    }
+
+    /** Schedules a wake-up if the agent needs one before its next poll. */
+    private void scheduleEarlyWake(int agent) {
+        long maxIdleNanos = agents.get(agent).patience(idleNanos[agent]);
+        if (maxIdleNanos < idleNanos[agent]) {
+            after(maxIdleNanos, () -> wake(agent));
+        }
+    }
+
+    /**
+     * Checks the queue limits. It runs before and after the driver, which drains some queues and
+     * fills the others.
+     */
+    private void checkQueueLimits(int agent) {
+        if (agent == DRIVER && member != null && queueLimits != null) {
+            String exceeded = queueLimits.exceeded(member.queueDepths());
+            if (exceeded != null) {
+                world.oracle().report("I22", id + " holds " + exceeded);
+            }
+        }
+    }
+
+    /** Kills the process, and fails the client calls in flight. */
+    public void crash() {
+        if (member == null) {
+            return;
+        }
+        member = null;
+        generation++;
+        pausedUntil = 0;
+        disk.killed();
+        crashMachineStorage(false);
+        world.witness().crashed(id, world.eventQueue().now());
+        world.crashed(this);
+        List<Runnable> broken = List.copyOf(calls);
+        calls.clear();
+        broken.forEach(Runnable::run);
+    }
+
+    /** Schedules the completion of a disk operation. */
+    private void scheduleCompletion(long nanos, Runnable work) {
+        world.eventQueue()
+                .after(
+                        nanos,
+                        () -> {
+                            crashPoints.beginAgentRun();
+                            try {
+                                work.run();
+                            } catch (DiskFaultModel.SimulatedCrash lost) {
+                                crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
+                            }
+                        });
+    }
+
+    /** Crashes the member right after the current event. */
+    private void crashSoon() {
+        int scheduledGeneration = generation;
+        world.eventQueue()
+                .after(
+                        0,
+                        () -> {
+                            if (scheduledGeneration == generation) {
+                                crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
+                            }
+                        });
+    }
+
+    /** Kills the process or cuts the power, and restarts the member after {@code downNanos}. */
+    public void crashAndRestart(boolean power, long downNanos) {
+        if (power) {
+            powerCut();
+        } else {
+            crash();
+        }
+        world.eventQueue().after(downNanos, this::start);
+    }
+
+    /** Whether a power cut could lose anything that the member means to make durable. */
+    boolean hasPendingWrites() {
+        return disk.pending() > disk.pending(DiskFaultModel.COMMIT_HINT);
+    }
+
+    void powerCut() {
+        crash();
+        crashMachineStorage(true);
+        world.coverage().count("power cut units pending", disk.pending());
+        disk.powerCut(diskFaults.choice(), mayFindGarbage());
+    }
+
+    /**
+     * Returns whether a power cut may leave garbage on this disk. Only a minority's may: recovery
+     * cannot tell garbage from corrupted durable data, so a majority with garbage would wait for
+     * each other for ever.
+     */
+    boolean mayFindGarbage() {
+        int members = world.setup().members();
+        return !world.setup().changes() && (members == 1 || number < (members - 1) / 2);
+    }
+
+    /** Pauses the process until at least this time. A shorter pause does not end a longer one. */
+    public void pauseUntil(long until) {
+        pausedUntil = Math.max(pausedUntil, until);
+    }
+
+    /** Returns the end of the latest pause. */
+    long pausedUntil() {
+        return pausedUntil;
+    }
+
+    /** Stalls the apply thread until at least this time, also that of a later process. */
+    public void stallApplyUntil(long until) {
+        applyStalledUntil = Math.max(applyStalledUntil, until);
+    }
+
+    public boolean isApplyStalled() {
+        return applyStalledUntil > world.eventQueue().now();
+    }
+
+    boolean isPaused() {
+        return pausedUntil > world.eventQueue().now();
+    }
+
+    void receive(ServerId from, Frame frame) {
+        Member<R> running = member;
+        if (running != null) {
+            running.receiver().receive(from, List.of(frame));
+        }
+    }
+
+    public void connectionLost(ServerId peer) {
+        Member<R> running = member;
+        if (running != null) {
+            running.receiver().lost(peer);
+        }
+    }
+
+    /** Receives the reason for which the member stops itself. */
+    private final class StopHandler implements Stop {
+        @Override
+        public void fatal(String reason, @Nullable Throwable cause) {
+            fatalReason = reason;
+        }
+
+        /**
+         * The member survives any such failure, which must not hide a fault of the state machine.
+         */
+        @Override
+        public void snapshotFailed(long index, Throwable cause) {
+            boolean damage =
+                    machine instanceof DurableStateMachine<?> store
+                            && store.isCausedByDamage(cause);
+            if (!damage && !(cause instanceof SnapshotFailures.InjectedException)) {
+                world.oracle()
+                        .report("I23", id + " failed in its snapshot at " + index + ": " + cause);
+            }
+        }
+
+        @Override
+        public void removed(String why) {
+            world.handshakes().endedAsRemoved(id, why);
+        }
+    }
+
+    /** The member's transport, which sends through the simulated network. */
+    private final class SimTransport implements Transport {
+        private final HandshakeSimulation.Endpoint endpoint;
+
+        SimTransport(HandshakeSimulation.Endpoint endpoint) {
+            this.endpoint = endpoint;
+        }
+
+        @Override
+        public void members(Members committed, long index, Members latest) {
+            endpoint.members(committed, index, latest);
+        }
+
+        @Override
+        public void committed(long index, boolean settled) {
+            endpoint.committed(index, settled);
+        }
+
+        @Override
+        public void leader(@Nullable ServerId leader) {
+            endpoint.leader(leader);
+        }
+
+        @Override
+        public @Nullable BootGuard bootGuard() {
+            return bootGuard;
+        }
+
+        @Override
+        public void start(Receiver receiver) {}
+
+        @Override
+        public boolean send(ServerId to, Frame frame) {
+            world.send(SimHost.this, to, frame);
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}

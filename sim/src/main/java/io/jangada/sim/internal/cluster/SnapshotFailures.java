@@ -1,0 +1,184 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.Image;
+import io.jangada.node.Member;
+import io.jangada.node.SeekableImage;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.HealingGoal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Makes the state machines of all members throw when a snapshot is taken, read or closed. No member
+ * may stop (I23), followers must still catch up (L1), and each member must count its failures and
+ * later save a snapshot that covers the failed one (L1).
+ */
+public final class SnapshotFailures implements Extension, HealingGoal {
+    /** For each start of a member, so that its backoff ends within the healing phase. */
+    private static final int FAILURES_MAX = 4;
+
+    private static final double FAILURE_CHANCE = 0.6;
+
+    /** What a snapshot is taken for. */
+    enum Purpose {
+        SAVE,
+        EXPORT,
+        BACKUP
+    }
+
+    private enum Step {
+        TAKE,
+        READ,
+        CLOSE,
+        NONE
+    }
+
+    static final class InjectedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private InjectedException() {
+            super("injected failure", null, false, false);
+        }
+    }
+
+    private final SimWorld<?> world;
+    private final Choice choice;
+    private final TreeMap<ServerId, Injector> running = new TreeMap<>();
+
+    public SnapshotFailures(SimWorld<?> world) {
+        this.world = world;
+        this.choice = world.choice("snapshot failures");
+        world.addHealingGoal(this);
+    }
+
+    @Override
+    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+        Injector injector = new Injector(member);
+        running.put(host.id, injector);
+        machine.failSnapshots(injector);
+    }
+
+    @Override
+    public String invariant() {
+        return "L1";
+    }
+
+    @Override
+    public @Nullable String missing(List<ServerId> participants) {
+        for (ServerId id : participants) {
+            Injector injector = running.get(id);
+            if (injector == null) {
+                continue;
+            }
+            if (injector.member.status().snapshotIndex() < injector.unsavedIndex) {
+                return id + " has replaced its failed snapshot at entry " + injector.unsavedIndex;
+            }
+            if (injector.member.metrics().snapshotFailures() < injector.failures) {
+                return id + " has counted its " + injector.failures + " failed snapshots";
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void onReached() {}
+
+    /** The failures of one start of a member. */
+    final class Injector {
+        private final Member<?> member;
+        private int failures;
+        private long unsavedIndex;
+
+        private Injector(Member<?> member) {
+            this.member = member;
+        }
+
+        @Nullable Image capture(Purpose purpose, long index, Supplier<@Nullable Image> machine) {
+            Step failing =
+                    choice.happens(FAILURE_CHANCE)
+                            ? List.of(Step.TAKE, Step.READ, Step.CLOSE).get(choice.below(3))
+                            : Step.NONE;
+            Plan plan =
+                    step -> {
+                        if (step == failing) {
+                            fail(purpose, step, index);
+                        }
+                    };
+            plan.reach(Step.TAKE);
+            Image image = machine.get();
+            if (image == null || purpose == Purpose.BACKUP) { // The member does not read a backup.
+                return image;
+            }
+            return image instanceof SeekableImage seekable
+                    ? new FailingSeekableImage(seekable, plan)
+                    : new FailingImage(image, plan);
+        }
+
+        private void fail(Purpose purpose, Step step, long index) {
+            boolean over =
+                    failures == FAILURES_MAX
+                            || world.eventQueue().now() >= world.setup().troubled();
+            if (over || (step == Step.READ && choice.happens(0.5))) { // A later read may fail.
+                return;
+            }
+            failures++;
+            if (purpose == Purpose.SAVE && step != Step.CLOSE) {
+                unsavedIndex = Math.max(unsavedIndex, index);
+            }
+            world.coverage().count("snapshot failure " + purpose + " " + step);
+            throw new InjectedException();
+        }
+    }
+
+    private interface Plan {
+        void reach(Step step);
+    }
+
+    private static class FailingImage implements Image {
+        private final Image image;
+        final Plan plan;
+
+        FailingImage(Image image, Plan plan) {
+            this.image = image;
+            this.plan = plan;
+        }
+
+        @Override
+        public @Nullable Bytes next() {
+            plan.reach(Step.READ);
+            return image.next();
+        }
+
+        @Override
+        public void close() {
+            image.close();
+            plan.reach(Step.CLOSE);
+        }
+    }
+
+    private static final class FailingSeekableImage extends FailingImage implements SeekableImage {
+        private final SeekableImage seekable;
+
+        FailingSeekableImage(SeekableImage image, Plan plan) {
+            super(image, plan);
+            this.seekable = image;
+        }
+
+        @Override
+        public long size() {
+            return seekable.size();
+        }
+
+        @Override
+        public Bytes read(long offset, int length) {
+            plan.reach(Step.READ);
+            return seekable.read(offset, length);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.jangada.sim.internal.extension;
+
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Status;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+
+import java.util.List;
+
+/**
+ * Stalls apply threads, one accident after another, and meanwhile invites the decisions that {@link
+ * ProgressCheck} judges. If the scene has no faults of its own, it also checks what must and must
+ * not happen by the end of a stall (Q4, Q5). All times are in election timeouts.
+ */
+public final class ApplyStalls<R> implements Extension {
+    private enum Accident {
+        LEADER_STALLS,
+        TRANSFER_TO_STALLED,
+        FAILOVER_BESIDE_STALLED,
+        ALL_STALL,
+        FAILOVER_WHILE_ALL_STALL
+    }
+
+    private static final int STALL = 10;
+
+    private final SimWorld<R> world;
+    private final Choice choice;
+    private final long timeoutNanos;
+    private int turn;
+    private boolean transferred;
+    private boolean campaigned;
+
+    public ApplyStalls(SimWorld<R> world) {
+        this.world = world;
+        this.choice = world.choice("apply stalls");
+        this.timeoutNanos = world.setup().core().electionTimeoutMin();
+        this.turn = choice.below(Accident.values().length);
+    }
+
+    @Override
+    public void begin() {
+        // A spare host's first restore hangs, while the scene adds and promotes it.
+        for (SimHost<R> host :
+                world.hosts().subList(world.setup().voters(), world.hosts().size())) {
+            host.stallApplyUntil(choice.between(0, world.setup().troubled() + 1));
+        }
+        after(4, this::next);
+    }
+
+    private void after(int timeouts, Runnable work) {
+        world.eventQueue().after(timeouts * timeoutNanos, work);
+    }
+
+    private void next() {
+        if (world.eventQueue().now() + (STALL + 1) * timeoutNanos >= world.setup().troubled()) {
+            return;
+        }
+        world.hosts().stream().filter(SimHost::isLeader).findFirst().ifPresent(this::inject);
+        after(STALL + 6 + choice.below(10), this::next);
+    }
+
+    private void inject(SimHost<R> leader) {
+        Accident accident = Accident.values()[turn++ % Accident.values().length];
+        List<SimHost<R>> others =
+                world.hosts().stream().filter(host -> !host.equals(leader)).toList();
+        world.trace("!", accident);
+        world.coverage().count("apply stalls");
+        transferred = false;
+        if (others.isEmpty()) {
+            stall(leader, STALL);
+            return;
+        }
+        SimHost<R> victim = others.get(choice.below(others.size()));
+        switch (accident) {
+            case LEADER_STALLS -> {
+                stall(leader, STALL);
+                after(2, () -> expectHandOver(leader));
+            }
+            case TRANSFER_TO_STALLED -> {
+                stall(victim, STALL);
+                after(6, () -> transfer(leader, victim));
+            }
+            case FAILOVER_BESIDE_STALLED -> {
+                stall(victim, STALL);
+                after(2, () -> leader.crashAndRestart(false, 2 * timeoutNanos));
+            }
+            case ALL_STALL -> {
+                others.forEach(host -> stall(host, STALL - 1));
+                stall(leader, STALL);
+                after(2, this::expectNoHandOver);
+            }
+            case FAILOVER_WHILE_ALL_STALL -> {
+                others.forEach(host -> stall(host, STALL));
+                after(2, () -> expectCampaignWithout(leader));
+            }
+        }
+    }
+
+    private void stall(SimHost<R> host, int timeouts) {
+        host.stallApplyUntil(world.eventQueue().now() + timeouts * timeoutNanos);
+        world.find(ProgressCheck.class).ifPresent(check -> check.onStalled(host));
+    }
+
+    private void transfer(SimHost<R> leader, SimHost<R> target) {
+        Member<R> member = leader.member();
+        if (member != null) {
+            var unused = member.transferLeadership(target.id);
+        }
+    }
+
+    private void expectHandOver(SimHost<R> leader) {
+        if (hasBacklog(leader)) {
+            long leaders = world.leaders();
+            after(
+                    STALL - 2,
+                    () ->
+                            require(
+                                    transferred || !leader.isLeader() || world.leaders() != leaders,
+                                    "Q4",
+                                    leader.id
+                                            + " kept the leadership while only its own state"
+                                            + " machine was stuck"));
+        }
+    }
+
+    private void expectNoHandOver() {
+        if (world.hosts().stream().allMatch(ApplyStalls::hasBacklog)) {
+            transferred = false;
+            after(
+                    STALL - 2,
+                    () ->
+                            require(
+                                    !transferred,
+                                    "Q4",
+                                    "the leader handed over although all members were equally"
+                                            + " slow"));
+        }
+    }
+
+    private void expectCampaignWithout(SimHost<R> leader) {
+        if (leader.isLeader()) {
+            campaigned = false;
+            leader.crashAndRestart(false, (STALL - 2) * timeoutNanos);
+            after(
+                    STALL - 3,
+                    () ->
+                            require(
+                                    campaigned,
+                                    "Q5",
+                                    "no member campaigned while all were behind in applying"));
+        }
+    }
+
+    private static boolean hasBacklog(SimHost<?> host) {
+        Member<?> member = host.member();
+        if (member == null) {
+            return false;
+        }
+        Status status = member.status();
+        return status.lastApplied() < Math.min(status.commitIndex(), status.durableIndex());
+    }
+
+    private void require(boolean holds, String rule, String violation) {
+        boolean undisturbed =
+                world.faults().isEmpty()
+                        && !world.setup().changes()
+                        && world.hosts().stream().allMatch(host -> host.takesShortcuts);
+        if (undisturbed && !holds) {
+            world.oracle().report(rule, violation);
+        }
+    }
+
+    @Override
+    public void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        transferred |= input instanceof Input.Transfer;
+    }
+
+    @Override
+    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+        campaigned |= frame.message() instanceof Message.PreVote;
+        return true;
+    }
+}

@@ -1,0 +1,210 @@
+package io.jangada.sim.internal.extension;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.sim.check.RepairFrames;
+import io.jangada.sim.internal.cluster.Release;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks V1 to V4, the invariants of the cluster version and of removed ids, during a {@link
+ * RollingUpgrade}. It reads the log and the snapshots with its own code, not the product's.
+ */
+final class ClusterVersionCheck {
+    /** The coverage counter of a run in which a raise was committed. */
+    private static final String RAISED = "cluster version raised";
+
+    /** A leader's attempt lasts one election timeout, and its clock may run at half speed. */
+    private static final int ELECTION_TIMEOUTS_PER_ATTEMPT = 2;
+
+    /** The offset of the envelope's format in a snapshot, after the length of the header. */
+    private static final int SNAPSHOT_FORMAT_OFFSET = 4;
+
+    private record EntryId(long index, long term) {}
+
+    private final SimWorld<?> world;
+    private final Release[] running;
+
+    /** When each host last stopped while it allowed the latest version. */
+    private final long[] allowedUntil;
+
+    private final List<EntryId> proposedRaises = new ArrayList<>();
+
+    /** The index at which each member was removed, for removals after the raise. */
+    private final TreeMap<ServerId, Long> removedAt = new TreeMap<>();
+
+    private long raisedAt = Long.MAX_VALUE;
+    private long checkedIndex;
+    private Members committed;
+
+    ClusterVersionCheck(SimWorld<?> world, Members first) {
+        this.world = world;
+        this.committed = first;
+        this.running = new Release[world.hosts().size()];
+        this.allowedUntil = new long[running.length];
+        Arrays.fill(running, Release.OLD);
+        Arrays.fill(allowedUntil, Long.MIN_VALUE);
+    }
+
+    /** Whether any leader has appended a raise, committed or not. */
+    boolean isRaiseProposed() {
+        return !proposedRaises.isEmpty();
+    }
+
+    void onStart(SimHost<?> host, Release release) {
+        running[host.number] = release;
+    }
+
+    void onCrash(SimHost<?> host) {
+        if (running[host.number] == Release.NEW) {
+            allowedUntil[host.number] = world.eventQueue().now();
+        }
+    }
+
+    /** Called after each step of a member's core. */
+    void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        if (input instanceof Input.Propose
+                && isRaise(payloads.getFirst())
+                && outputs.stream().anyMatch(Output.Append.class::isInstance)) {
+            long index = raft.status().lastLogIndex();
+            proposedRaises.add(new EntryId(index, raft.term(index)));
+            raft.members().all().forEach(member -> checkAllows(host, member));
+        }
+        long commitIndex = raft.status().commitIndex();
+        while (checkedIndex < commitIndex) {
+            onCommitted(raft, ++checkedIndex);
+        }
+    }
+
+    /** A node command has the member id 0, then the version, then the type, which is 1. */
+    private static boolean isRaise(Payload payload) {
+        return isNodeCommand(payload) && payload.bytes().buffer().slice().getLong(16) == 1;
+    }
+
+    private static boolean isNodeCommand(Payload payload) {
+        return payload.kind() == Payload.Kind.COMMAND && payload.bytes().buffer().getLong() == 0;
+    }
+
+    private void checkAllows(SimHost<?> leader, ServerId member) {
+        SimHost<?> host = world.hosts().get((int) member.value() - 1);
+        long attemptStart =
+                world.eventQueue().now()
+                        - ELECTION_TIMEOUTS_PER_ATTEMPT * world.setup().core().electionTimeoutMin();
+        boolean allows = host.isUp() && running[host.number] == Release.NEW;
+        boolean absent =
+                leader.bootGuard != null
+                        && leader.bootGuard.founding().absentFounders().contains(member);
+        if (!allows && !absent && allowedUntil[host.number] < attemptStart) {
+            report("V1", "%s proposed a raise that %s does not allow", leader.id, member);
+        }
+    }
+
+    private void onCommitted(Raft raft, long index) {
+        if (index < raisedAt && proposedRaises.contains(new EntryId(index, raft.term(index)))) {
+            raisedAt = index;
+            world.coverage().count(RAISED);
+        }
+        Members next = raft.members(index);
+        if (index > raisedAt && !next.equals(committed)) {
+            for (ServerId member : next.all()) {
+                if (removedAt.containsKey(member)) {
+                    report("V4", "entry %s adds %s, which was removed before", index, member);
+                }
+            }
+            SortedSet<ServerId> gone = new TreeSet<>(committed.all());
+            gone.removeAll(next.all());
+            gone.forEach(member -> removedAt.put(member, index));
+            world.coverage().count("member removed after the raise", gone.size());
+        }
+        committed = next;
+    }
+
+    /** Until a raise is proposed, members send only what the old release reads. */
+    void onSend(SimHost<?> from, ServerId to, Frame frame) {
+        if (isRaiseProposed() || frame.payloads().isEmpty() || RepairFrames.isProgress(frame)) {
+            return;
+        }
+        if (RepairFrames.isRepair(frame)) {
+            // The sender may not have had the hello of a peer that has gone back to the old
+            // release.
+            if (!hasAllowedLatest(from.number) || !hasAllowedLatest((int) to.value() - 1)) {
+                report(
+                        "V2",
+                        "%s sent %s a repair message, which one of them never allowed",
+                        from.id,
+                        to);
+            }
+            return;
+        }
+        boolean newFormat =
+                frame.message() instanceof Message.SnapshotChunk chunk
+                        ? chunk.offset() == 0 && snapshotFormat(frame.payloads().getFirst()) != 1
+                        : frame.payloads().stream().anyMatch(ClusterVersionCheck::isNodeCommand);
+        if (newFormat) {
+            report("V2", "%s sent a new format before any raise, in %s", from.id, frame.message());
+        }
+    }
+
+    private boolean hasAllowedLatest(int host) {
+        return running[host] == Release.NEW || allowedUntil[host] != Long.MIN_VALUE;
+    }
+
+    private static int snapshotFormat(Payload chunk) {
+        return chunk.bytes().buffer().slice().get(SNAPSHOT_FORMAT_OFFSET);
+    }
+
+    void onHelloAccepted(SimHost<?> from, SimHost<?> to) {
+        Member<?> callee = to.member();
+        if (running[from.number] == Release.OLD
+                && callee != null
+                && callee.status().lastApplied() >= raisedAt) {
+            report("V2", "%s accepted the old release of %s after the raise", to.id, from.id);
+        }
+    }
+
+    /** Checks a member's version and removed ids against the index that it has applied. */
+    void onAgentRun(SimHost<?> host) {
+        Member<?> member = host.member();
+        if (member == null) {
+            return;
+        }
+        long applied = member.status().lastApplied();
+        if (applied >= raisedAt && running[host.number] == Release.OLD) {
+            report(
+                    "V2",
+                    "the old release of %s applied entry %s, past the raise",
+                    host.id,
+                    applied);
+        } else if (applied >= raisedAt && member.clusterVersion() == ClusterVersion.INITIAL) {
+            report("V3", "%s is at the initial version after entry %s", host.id, applied);
+        } else if (raisedAt == Long.MAX_VALUE && member.clusterVersion() > ClusterVersion.INITIAL) {
+            report("V3", "%s is at version %s without a raise", host.id, member.clusterVersion());
+        }
+        removedAt.forEach((removed, index) -> {
+            if (applied >= index && !world.handshakes().refusesAsRemoved(host, removed)) {
+                report("V4", "%s has applied the removal of %s, but accepts it", host.id, removed);
+            }
+        });
+    }
+
+    private void report(String invariant, String format, Object first, Object second) {
+        world.oracle().report(invariant, format.formatted(first, second));
+    }
+}

@@ -1,0 +1,371 @@
+package io.jangada.sim.internal.extension;
+
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.ReadmissionPlan;
+import io.jangada.node.boot.Readmissions;
+import io.jangada.node.boot.Ruling;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Recovery;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.cluster.BootHandshakes;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.world.Trouble;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * An operator who wipes, rolls back, clones or mixes up one member's disk at a time, and re-admits
+ * the member later. Checks B1 and B3.
+ *
+ * <p>A disk is replaced only when every peer has the evidence, since the cluster cannot be safe
+ * otherwise. A second copy of a disk runs no member: it only sends hellos. A replaced disk has no
+ * durable state machine, so its member rebuilds that.
+ */
+public final class DiskRollbacks implements Extension {
+    /** What happens to a disk. */
+    private enum Kind {
+        WIPED,
+        ROLLED_BACK,
+        CLONED,
+        FOREIGN
+    }
+
+    private static final int VOTERS_MIN = 3;
+    private static final int EXTRA_BOOTS_MAX = 4;
+    private static final long OTHER_CLUSTER_ID = 8;
+
+    /**
+     * A member on a replaced disk.
+     *
+     * @param readmission its re-admission number before
+     * @param committed the cluster's commit index at the replacement; any re-admission lies after
+     *     it
+     */
+    private record Victim(SimHost<?> host, long readmission, long committed) {}
+
+    /** A copy of a host's disk that another machine has booted. */
+    private record SecondCopy(SimHost<?> host, BootGuard guard) {}
+
+    private final SimWorld<?> world;
+    private final Choice choice;
+    private final BootHandshakes handshakes;
+    private @Nullable Victim victim;
+    private @Nullable SecondCopy replaced;
+
+    public DiskRollbacks(SimWorld<?> world) {
+        this.world = world;
+        this.handshakes = world.find(BootHandshakes.class).orElseThrow();
+        this.choice = handshakes.injectFaults();
+        handshakes.allowRefusalOf(this::awaitsReadmission);
+    }
+
+    /** A re-admission may be pending, which needs a majority without its member. */
+    @Override
+    public boolean needsAllHosts() {
+        return true;
+    }
+
+    /** Starts the operator, if the cluster can spare a member. */
+    @Override
+    public void begin() {
+        boolean corrupts = world.faults().stream().anyMatch(DiskRollbacks::corrupts);
+        if (world.setup().voters() >= VOTERS_MIN && !world.setup().changes() && !corrupts) {
+            later(this::nextEpisode);
+            replacedCopyRound();
+        }
+    }
+
+    private static boolean corrupts(Trouble fault) {
+        return fault instanceof Trouble.Rot
+                || (fault instanceof Trouble.DiskFault disk
+                        && switch (disk.fault()) {
+                            case LOST, MISDIRECTED, STALE -> true;
+                            default -> false;
+                        });
+    }
+
+    private void nextEpisode() {
+        SimHost<?> host = world.hosts().get(choice.below(world.hosts().size()));
+        if (world.eventQueue().now() >= world.setup().troubled()) {
+            return;
+        }
+        if (!host.isUp()
+                || world.hosts().stream().anyMatch(DiskRollbacks::mayNeedSnapshot)
+                || !hasEveryPeerSeen(host, handshakes.guard(host).claim(), 0)) {
+            later(this::nextEpisode);
+            return;
+        }
+        switch (Kind.values()[choice.below(Kind.values().length)]) {
+            case WIPED -> replace(host, Kind.WIPED, emptyDisk());
+            case ROLLED_BACK -> rollBack(host);
+            case CLONED -> runClone(host);
+            case FOREIGN -> tryForeignDisks(host);
+        }
+    }
+
+    /** An earlier victim whose log cannot rebuild its store does not vote after a crash. */
+    private static boolean mayNeedSnapshot(SimHost<?> host) {
+        Member<?> member = host.member();
+        return host.durable != null
+                && host.durable.check().isRebuilding()
+                && (member == null || member.status().snapshotIndex() > 0);
+    }
+
+    /**
+     * Whether all peers have accepted the disk of {@code claim}, at least this many boots later.
+     */
+    private boolean hasEveryPeerSeen(SimHost<?> host, BootClaim claim, int bootsLater) {
+        return peers(host).stream()
+                .map(peer -> handshakes.accepted(host, peer))
+                .allMatch(seen ->
+                        seen != null
+                                && seen.readmission() == claim.readmission()
+                                && seen.history().epoch() >= claim.history().epoch() + bootsLater);
+    }
+
+    private void rollBack(SimHost<?> host) {
+        SimDisk older = host.disk.copy();
+        BootClaim then = handshakes.guard(host).claim();
+        // With these starts, the copy's epoch can equal or exceed the one that the peers remember.
+        for (int left = choice.below(EXTRA_BOOTS_MAX); left > 0; left--) {
+            BootGuard unused = boot(older, handshakes.identity(host));
+        }
+        host.crashAndRestart(false, choice.between(1, electionTimeout()));
+        await(() -> hasEveryPeerSeen(host, then, 1), () -> replace(host, Kind.ROLLED_BACK, older));
+    }
+
+    private void runClone(SimHost<?> host) {
+        SimDisk disk = host.disk.copy();
+        BootGuard clone = boot(disk, handshakes.identity(host));
+        await(
+                () -> {
+                    peers(host).stream()
+                            .filter(peer -> handshakes.isOpen(host, peer))
+                            .forEach(peer -> helloOfSecondCopy(host, clone, peer, "a clone"));
+                    return clone.isRefused();
+                },
+                () -> replace(host, Kind.CLONED, disk));
+    }
+
+    /** Tries a disk of another cluster, and one of an earlier cluster with the same id. */
+    private void tryForeignDisks(SimHost<?> host) {
+        host.crash();
+        SimDisk other = emptyDisk();
+        Identity own = handshakes.identity(host);
+        Identity foreign =
+                Identity.expected(
+                        OTHER_CLUSTER_ID, host.id, choice.bits() | 1, own.initialCluster());
+        Opening unused = Recovery.open(other, foreign, false, world.setup().limits());
+        if (host.open(other.copy()) instanceof Opening.Recovered) {
+            world.oracle().report("B3", host.id + " started on a disk of another cluster");
+        }
+        BootGuard earlier =
+                boot(
+                        emptyDisk(),
+                        Identity.expected(
+                                own.clusterId(),
+                                host.id,
+                                foreign.incarnation(),
+                                own.initialCluster()));
+        earlier.updateStatus(/* emptyLog= */ false, /* leads= */ false);
+        for (SimHost<?> peer : peers(host)) {
+            if (helloOfSecondCopy(host, earlier, peer, "a foreign disk")
+                    && handshakes.guard(peer).planReadmission(host.id)
+                            instanceof ReadmissionPlan.Ready) {
+                world.oracle()
+                        .report("B3", peer.id + " would re-admit a foreign log of " + host.id);
+            }
+        }
+        replace(host, Kind.FOREIGN, emptyDisk());
+    }
+
+    /** Returns whether {@code peer} answered. */
+    private boolean helloOfSecondCopy(
+            SimHost<?> host, BootGuard copy, SimHost<?> peer, String what) {
+        if (!handshakes.isReachable(host, peer)) {
+            return false;
+        }
+        Ruling ruling = handshakes.guard(peer).judge(host.id, copy.claim(), 0, true);
+        if (ruling instanceof Ruling.Accepted || ruling instanceof Ruling.Readmitted) {
+            world.oracle().report("B3", "%s accepted %s of %s".formatted(peer.id, what, host.id));
+        }
+        world.coverage().count("hello of a second copy not accepted");
+        boolean unused = copy.onRuling(ruling);
+        return true;
+    }
+
+    /** The replaced disk comes back, at the peers that have accepted its successor. */
+    private void replacedCopyRound() {
+        SecondCopy copy = replaced;
+        if (copy != null) {
+            for (SimHost<?> peer : peers(copy.host())) {
+                BootClaim seen = handshakes.accepted(copy.host(), peer);
+                if (seen != null && seen.readmission() > copy.guard().claim().readmission()) {
+                    helloOfSecondCopy(copy.host(), copy.guard(), peer, "the replaced disk");
+                }
+            }
+        }
+        later(this::replacedCopyRound);
+    }
+
+    private void replace(SimHost<?> host, Kind kind, SimDisk contents) {
+        world.trace("!", host.id, "gets a disk that is", kind);
+        world.coverage().count("disk " + kind);
+        host.crash();
+        long readmission = handshakes.guard(host).claim().readmission();
+        replaced = new SecondCopy(host, boot(host.disk.copy(), handshakes.identity(host)));
+        Victim next = new Victim(host, readmission, world.oracle().committed());
+        victim = next;
+        host.disk.replaceWith(contents);
+        if (host.durable != null) {
+            host.durable.discardState();
+        }
+        world.oracle().diskReplaced(host.id);
+        world.eventQueue().after(choice.between(1, electionTimeout()), host::start);
+        if (choice.happens(0.5)) { // The victim's vote could now elect a member that lags.
+            peers(host).stream()
+                    .filter(SimHost::isLeader)
+                    .forEach(leader -> leader.crashAndRestart(false, 3 * electionTimeout()));
+        }
+        later(() -> readmit(next));
+    }
+
+    /** Repeats the operator's command at any other member until the victim has caught up. */
+    private void readmit(Victim refused) {
+        SimHost<?> host = refused.host();
+        List<SimHost<?>> peers = peers(host);
+        SimHost<?> peer = peers.get(choice.below(peers.size()));
+        Member<?> member = peer.member();
+        if (awaitsReadmission(host.number)) {
+            if (member != null
+                    && handshakes.guard(peer).planReadmission(host.id)
+                            instanceof ReadmissionPlan.Ready(var readmission)) {
+                Members current = member.members();
+                Members next = Readmissions.with(current, host.id, readmission);
+                if (!next.equals(current)) {
+                    var unused = member.changeMembers(current, next);
+                }
+                crashLeaderSoon();
+            }
+        } else if (world.oracle()
+                .hasDurably(host.id, handshakes.guard(host).catchUpPosition().index())) {
+            world.coverage().count("member re-admitted");
+            victim = null;
+            later(this::nextEpisode);
+            return;
+        }
+        later(() -> readmit(refused));
+    }
+
+    /** An election in the middle of a re-admission asks for the victim's vote too early. */
+    private void crashLeaderSoon() {
+        if (world.eventQueue().now() < world.setup().troubled() && choice.happens(0.5)) {
+            world.eventQueue()
+                    .after(
+                            choice.between(1, 3 * world.setup().core().heartbeat()),
+                            () ->
+                                    world.hosts().stream()
+                                            .filter(SimHost::isLeader)
+                                            .forEach(leader ->
+                                                    leader.crashAndRestart(
+                                                            false, 3 * electionTimeout())));
+        }
+    }
+
+    private boolean awaitsReadmission(int number) {
+        Victim current = victim;
+        return current != null
+                && current.host().number == number
+                && handshakes.guard(current.host()).claim().readmission() <= current.readmission();
+    }
+
+    @Override
+    public boolean acceptStop(SimHost<?> host, String reason) {
+        Victim current = victim;
+        return current != null
+                && current.host().number == host.number
+                && reason.contains("knows it with another data directory");
+    }
+
+    /** Checks a frame that a connection takes. */
+    @Override
+    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+        Victim current = victim;
+        if (current == null || current.host().number != from.number) {
+            return true;
+        }
+        boolean votes =
+                switch (frame.message()) {
+                    case Message.PreVote ignored -> true;
+                    case Message.RequestVote ignored -> true;
+                    case Message.PreVoteReply reply -> reply.granted();
+                    case Message.RequestVoteReply reply -> reply.granted();
+                    default -> false;
+                };
+        if (awaitsReadmission(from.number)
+                || (votes && !world.oracle().hasDurably(from.id, current.committed() + 1))) {
+            world.oracle()
+                    .report(
+                            "B1",
+                            "%s sent %s from a replaced disk, before it was re-admitted and had caught up"
+                                    .formatted(from.id, frame.message()));
+        }
+        return true;
+    }
+
+    private BootGuard boot(SimDisk disk, Identity identity) {
+        try {
+            return handshakes.open(disk, identity);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("a disk without faults failed", failure);
+        }
+    }
+
+    private static SimDisk emptyDisk() {
+        return new SimDisk(SimDisk.Faults.NONE, SimDisk.Later.AT_ONCE);
+    }
+
+    private List<SimHost<?>> peers(SimHost<?> host) {
+        return world.hosts().stream()
+                .filter(peer -> peer.number != host.number)
+                .<SimHost<?>>map(peer -> peer)
+                .toList();
+    }
+
+    /** Runs {@code next} once {@code condition} holds, unless the fault phase ends first. */
+    private void await(BooleanSupplier condition, Runnable next) {
+        later(() -> {
+            if (world.eventQueue().now() >= world.setup().troubled()) {
+                return;
+            }
+            if (condition.getAsBoolean()) {
+                next.run();
+            } else {
+                await(condition, next);
+            }
+        });
+    }
+
+    private void later(Runnable action) {
+        world.eventQueue()
+                .after(choice.between(electionTimeout() / 2, 2 * electionTimeout()), action);
+    }
+
+    private long electionTimeout() {
+        return world.setup().core().electionTimeoutMin();
+    }
+}

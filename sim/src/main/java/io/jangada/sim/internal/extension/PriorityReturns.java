@@ -1,0 +1,104 @@
+package io.jangada.sim.internal.extension;
+
+import io.jangada.node.Member;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Status;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+
+import java.util.List;
+
+/**
+ * Whenever the member with the highest priority has led for a while, the operator moves the
+ * leadership to the same deputy. The deputy must return it as soon as it did the first time (Q7).
+ */
+public final class PriorityReturns implements Extension {
+    private static final double SHARE = 0.3;
+    private static final int SETTLED_ELECTION_TIMEOUTS = 5;
+
+    /** Between the shortest backoff, 10 s, and its double. */
+    private static final long RETURN_NANOS_MAX = 17_000_000_000L;
+
+    private final SimWorld<?> world;
+    private final SimHost<?> preferred;
+    private final SimHost<?> deputy;
+
+    /** The deputy's term, and since when it has known a leader in it. */
+    private long term;
+
+    private long leaderSinceNanos;
+
+    /** Whether the preferred member has kept the leadership since the deputy's last transfer. */
+    private boolean settled;
+
+    public PriorityReturns(SimWorld<?> world) {
+        this.world = world;
+        this.preferred = world.hosts().get(0);
+        this.deputy = world.hosts().get(1);
+        world.prefer(preferred.id);
+    }
+
+    /** Draws whether a run has this accident. Any other fault would excuse a late return. */
+    public static boolean isDrawn(SimWorld<?> world) {
+        return world.faults().isEmpty()
+                && !world.setup().changes()
+                && world.setup().voters() > 1
+                && world.choice("priority returns").happens(SHARE);
+    }
+
+    @Override
+    public void begin() {
+        round();
+    }
+
+    private void round() {
+        long now = world.eventQueue().now();
+        if (now >= world.setup().troubled()) {
+            return;
+        }
+        Member<?> first = preferred.member();
+        Member<?> second = deputy.member();
+        if (first == null || second == null) {
+            leaderSinceNanos = now;
+        } else {
+            review(first, second.status(), now);
+        }
+        world.eventQueue().after(electionTimeout(), this::round);
+    }
+
+    private void review(Member<?> first, Status ofDeputy, long now) {
+        if (ofDeputy.currentTerm() != term || ofDeputy.leader() == null) {
+            term = ofDeputy.currentTerm();
+            leaderSinceNanos = now;
+        }
+        long ledNanos = now - leaderSinceNanos;
+        if (preferred.id.equals(ofDeputy.leader())
+                && ledNanos >= SETTLED_ELECTION_TIMEOUTS * electionTimeout()) {
+            settled = true;
+            world.coverage().count("leadership taken from the preferred member");
+            var unused = first.transferLeadership(deputy.id);
+        } else if (settled && deputy.isLeader() && ledNanos > RETURN_NANOS_MAX) {
+            world.oracle()
+                    .report(
+                            "Q7",
+                            "%s still backs off from %s, which had kept the leadership"
+                                    .formatted(deputy.id, preferred.id));
+        }
+    }
+
+    @Override
+    public void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        if (host.equals(deputy) && input instanceof Input.Transfer) {
+            settled = false;
+        }
+    }
+
+    private long electionTimeout() {
+        return world.setup().core().electionTimeoutMin();
+    }
+}

@@ -1,0 +1,221 @@
+package io.jangada.sim.internal.extension;
+
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.VersionHandshake;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.Release;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An operator who upgrades the hosts one by one during the fault phase, and the handshake in which
+ * they advertise their versions. {@link ClusterVersionCheck} judges the outcome.
+ *
+ * <p>All hosts start with the old release. Some get the new one with a hold first, and some go back
+ * to the old one. In half of the runs, an upgraded host stops in order to go back just before the
+ * last host is upgraded, so that the leader has a stale advertisement. Finally one host is started
+ * with the old release although the version has risen, and must stop.
+ */
+public final class RollingUpgrade implements Extension {
+    /** The share of the fault phase within which the operator's steps are spread. */
+    private static final double UPGRADE_SHARE = 0.6;
+
+    private static final double TOO_LATE_SHARE = 0.85;
+
+    /** Stops {@code host}, and starts it with {@code release} after {@code downNanos}. */
+    private record Step(SimHost<?> host, Release release, long downNanos, boolean overlapsNext) {}
+
+    private final SimWorld<?> world;
+    private final Choice choice;
+    private final ClusterVersionCheck check;
+    private final boolean stalled;
+    private final Release[] running;
+
+    /** Whether the current process of one host has had its hello accepted by that of another. */
+    private final boolean[][] connected;
+
+    private RollingUpgrade(SimWorld<?> world, boolean stalled) {
+        this.world = world;
+        this.stalled = stalled;
+        this.choice = world.choice("upgrade");
+        this.check = new ClusterVersionCheck(world, world.founders());
+        int hosts = world.hosts().size();
+        world.hosts().forEach(host -> host.release = stalled ? Release.NEW : Release.OLD);
+        if (stalled) {
+            world.hosts().get(choice.below(world.setup().voters())).release = Release.OLD;
+        }
+        this.running = world.hosts().stream().map(host -> host.release).toArray(Release[]::new);
+        this.connected = new boolean[hosts][hosts];
+    }
+
+    public static RollingUpgrade complete(SimWorld<?> world) {
+        return new RollingUpgrade(world, false);
+    }
+
+    /** An upgrade that has reached all hosts but one, and goes no further. */
+    public static RollingUpgrade stalled(SimWorld<?> world) {
+        return new RollingUpgrade(world, true);
+    }
+
+    /** Schedules the operator's steps. */
+    @Override
+    public void begin() {
+        if (stalled) {
+            return;
+        }
+        List<Step> steps = plan();
+        long length = world.setup().troubled();
+        long interval = (long) (UPGRADE_SHARE * length) / (steps.size() + 1);
+        long at = interval;
+        for (Step step : steps) {
+            world.eventQueue().at(at, () -> execute(step));
+            at += step.overlapsNext() ? choice.between(1, 6 * electionTimeout()) : interval;
+        }
+        SimHost<?> late = world.hosts().get(choice.below(running.length));
+        world.eventQueue().at((long) (TOO_LATE_SHARE * length), () -> goBackTooLate(late));
+    }
+
+    private List<Step> plan() {
+        List<SimHost<?>> waiting = new ArrayList<>(world.hosts());
+        ArrayDeque<SimHost<?>> upgraded = new ArrayDeque<>();
+        List<Step> steps = new ArrayList<>();
+        while (!waiting.isEmpty()) {
+            SimHost<?> host = waiting.remove(choice.below(waiting.size()));
+            boolean last = waiting.isEmpty();
+            if (choice.happens(0.4)) {
+                steps.add(restart(host, last || choice.happens(0.5) ? Release.HELD : Release.NEW));
+                if (choice.happens(0.6)) {
+                    steps.add(restart(host, Release.OLD));
+                }
+            }
+            if (last && !upgraded.isEmpty() && choice.happens(0.5)) {
+                steps.add(new Step(upgraded.getFirst(), Release.OLD, 10 * electionTimeout(), true));
+                steps.add(restart(host, Release.NEW));
+                steps.add(restart(upgraded.getFirst(), Release.NEW));
+            } else {
+                steps.add(restart(host, Release.NEW));
+            }
+            upgraded.add(host);
+        }
+        return steps;
+    }
+
+    private Step restart(SimHost<?> host, Release release) {
+        return new Step(host, release, choice.between(1, electionTimeout()), false);
+    }
+
+    private long electionTimeout() {
+        return world.setup().core().electionTimeoutMin();
+    }
+
+    private void execute(Step step) {
+        if (step.release() != Release.NEW && check.isRaiseProposed()) {
+            return;
+        }
+        if (step.release() == Release.OLD) {
+            world.coverage().count("member went back to the old release");
+        }
+        install(step);
+    }
+
+    private void goBackTooLate(SimHost<?> host) {
+        if (check.isRaiseProposed()) {
+            install(restart(host, Release.OLD));
+        }
+    }
+
+    private void install(Step step) {
+        world.trace("!", step.host().id, "gets release", step.release());
+        step.host().release = step.release();
+        step.host().crash();
+        world.eventQueue().after(step.downNanos(), step.host()::start);
+    }
+
+    @Override
+    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+        running[host.number] = host.release;
+        for (int other = 0; other < connected.length; other++) {
+            connected[host.number][other] = false;
+            connected[other][host.number] = false;
+        }
+        check.onStart(host, running[host.number]);
+    }
+
+    @Override
+    public void onStep(
+            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        check.onStep(host, raft, input, payloads, outputs);
+    }
+
+    @Override
+    public void onAgentRun(SimHost<?> host) {
+        check.onAgentRun(host);
+    }
+
+    @Override
+    public void onCrash(SimHost<?> host) {
+        check.onCrash(host);
+    }
+
+    @Override
+    public void onConnected(SimHost<?> from, SimHost<?> to) {
+        connect(from, to);
+    }
+
+    @Override
+    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+        check.onSend(from, to.id, frame);
+        return connect(from, to);
+    }
+
+    /**
+     * Returns whether a member had the right to stop itself for this reason: it is too old for a
+     * version that a leader has proposed. The operator then gives it the new release.
+     */
+    @Override
+    public boolean acceptStop(SimHost<?> host, String reason) {
+        boolean tooOld =
+                running[host.number] == Release.OLD
+                        && check.isRaiseProposed()
+                        && reason.contains("too old");
+        if (tooOld) {
+            world.coverage().count("old release stopped at the raised version");
+            host.release = Release.NEW;
+        }
+        return tooOld;
+    }
+
+    /** Sends the hello of {@code from} if that is due, and returns whether a frame may follow. */
+    private boolean connect(SimHost<?> from, SimHost<?> host) {
+        Member<?> caller = from.member();
+        Member<?> callee = host.member();
+        if (connected[from.number][host.number]) {
+            return true;
+        }
+        if (caller == null || callee == null || !world.network().isOpen(from.number, host.number)) {
+            return false;
+        }
+        VersionSupport support = caller.receiver().versionSupport();
+        int applied = caller.clusterVersion();
+        if (VersionHandshake.check(host.id, callee.receiver(), from.id, support, applied) != null) {
+            world.coverage().count("hello refused for its version");
+            return false;
+        }
+        check.onHelloAccepted(from, host);
+        callee.receiver().advertised(from.id, support);
+        connected[from.number][host.number] = true;
+        return true;
+    }
+}

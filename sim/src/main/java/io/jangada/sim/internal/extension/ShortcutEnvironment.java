@@ -1,0 +1,78 @@
+package io.jangada.sim.internal.extension;
+
+import io.jangada.node.ReadMode;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.world.Setup;
+
+/**
+ * What a run adds when its members take the protocol's shortcuts: connections that close, members
+ * without shortcuts, and different uses of lease reads.
+ */
+public final class ShortcutEnvironment implements Extension {
+    /** When clients ask for lease reads. The first such read ends a member's lease waiver. */
+    private enum LeaseUse {
+        NEVER,
+        ALWAYS,
+        /** Only at a leader that was cut off, once the others may have replaced it. */
+        AFTER_CUT
+    }
+
+    private final SimWorld<?> world;
+    private final Choice choice;
+    private final LeaseUse leaseUse;
+
+    /**
+     * @param mixed whether one host takes no shortcuts in one run of five
+     */
+    public ShortcutEnvironment(SimWorld<?> world, boolean mixed, boolean alwaysUsesLeases) {
+        this.world = world;
+        this.choice = world.choice("shortcuts");
+        this.leaseUse =
+                alwaysUsesLeases
+                        ? LeaseUse.ALWAYS
+                        : LeaseUse.values()[choice.below(LeaseUse.values().length)];
+        int without = mixed && choice.happens(0.2) ? choice.below(world.setup().members()) : -1;
+        world.hosts().forEach(host -> host.takesShortcuts = host.number != without);
+        world.setClientsUseLeases(leaseUse == LeaseUse.ALWAYS);
+    }
+
+    /** The peers of a crashed process see its connections close. */
+    @Override
+    public void onCrash(SimHost<?> crashed) {
+        for (SimHost<?> peer : world.hosts()) {
+            if (peer.number != crashed.number) {
+                close(peer, crashed);
+            }
+        }
+    }
+
+    /** Most cuts close the link's connections, although both of its members keep running. */
+    @Override
+    public void onCut(SimHost<?> from, SimHost<?> to) {
+        if (choice.happens(0.9)) {
+            close(to, from);
+        }
+        if (world.areLeaseReadsSafe() && leaseUse != LeaseUse.NEVER && from.isLeader()) {
+            long timeout = world.setup().core().electionTimeoutMin();
+            world.eventQueue().after(choice.between(timeout / 2, timeout), () -> leaseRead(from));
+        }
+    }
+
+    private void close(SimHost<?> observer, SimHost<?> peer) {
+        Setup.Pace pace = world.setup().pace();
+        world.eventQueue()
+                .after(
+                        choice.spread(pace.netMin(), pace.netMax()),
+                        () -> observer.connectionLost(peer.id));
+    }
+
+    private void leaseRead(SimHost<?> host) {
+        var member = host.member();
+        if (member != null) {
+            var unused = member.read(ReadMode.LEASE);
+        }
+    }
+}
