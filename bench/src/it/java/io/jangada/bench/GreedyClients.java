@@ -12,6 +12,9 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.load.OpenLoopLoad;
+import io.jangada.bench.scenario.OverloadBench;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Map.entry;
 
-import io.jangada.bench.OpenLoopLoad.RunCounts;
-import io.jangada.bench.OverloadResult.LoadLevel;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.load.OpenLoopLoad;
+import io.jangada.bench.load.OpenLoopLoad.RunCounts;
+import io.jangada.bench.scenario.OverloadBench;
+import io.jangada.bench.scenario.OverloadResult;
+import io.jangada.bench.scenario.OverloadResult.LoadLevel;
 import io.jangada.sim.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;

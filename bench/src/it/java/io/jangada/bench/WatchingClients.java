@@ -11,6 +11,9 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.scenario.OverloadBench;
 
 import java.util.ArrayList;
 import java.util.List;

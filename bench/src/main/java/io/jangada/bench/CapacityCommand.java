@@ -1,5 +1,9 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.scenario.CapacityBench;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,5 +1,8 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.scenario.HandoverBench;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,5 +1,9 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.scenario.JoinBench;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,5 +1,9 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.library.LibraryBench;
+import io.jangada.bench.library.LibraryReport;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;

@@ -1,5 +1,10 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.scenario.ClusterBench;
+import io.jangada.bench.scenario.ClusterBenchReport;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;

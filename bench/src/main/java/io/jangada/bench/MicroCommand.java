@@ -1,5 +1,6 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.micro.JournalBench;
 
 import org.openjdk.jmh.runner.Runner;

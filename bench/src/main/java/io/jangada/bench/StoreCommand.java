@@ -1,8 +1,13 @@
 package io.jangada.bench;
 
-import io.jangada.bench.ClosedLoopLoad.OperationKind;
-import io.jangada.bench.ProcessCluster.ServerProduct;
-import io.jangada.bench.StoreBench.StoreCost;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
+import io.jangada.bench.scenario.ClusterBench;
+import io.jangada.bench.scenario.LargeStoreBench;
+import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
+import io.jangada.bench.scenario.StoreReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,7 +121,7 @@ final class StoreCommand implements Callable<Integer> {
     private StoreCost measure(ServerProduct product, long count)
             throws IOException, InterruptedException {
         Path run = folder.create();
-        StoreCost cost = new StoreBench(times).run(product, count, run);
+        StoreCost cost = new LargeStoreBench(times).run(product, count, run);
         RunDirectory.delete(run);
         return cost;
     }

@@ -1,5 +1,15 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.targets.TargetChart;
+import io.jangada.bench.targets.TargetLengths;
+import io.jangada.bench.targets.TargetResults;
+import io.jangada.bench.targets.TargetRow;
+import io.jangada.bench.targets.TargetTable;
+import io.jangada.bench.targets.TargetsBench;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;

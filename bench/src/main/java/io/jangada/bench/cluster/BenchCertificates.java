@@ -1,0 +1,51 @@
+package io.jangada.bench.cluster;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The files for mutual TLS on loopback, which both products use unchanged. */
+public record BenchCertificates(Path directory) {
+    private static final String MEMBER = "127.0.0.1";
+    private static final String CLIENT = "bench";
+
+    /** Creates the files with {@code jangada certificates}. */
+    public static BenchCertificates create(Path directory)
+            throws IOException, InterruptedException {
+        String _ =
+                ExternalCommands.run(
+                        List.of(
+                                ProcessCluster.launcher(),
+                                "certificates",
+                                directory.toString(),
+                                "--member",
+                                MEMBER,
+                                "--client",
+                                CLIENT));
+        return new BenchCertificates(directory);
+    }
+
+    List<String> memberFlags() {
+        return List.of(
+                "--client-cert-auth",
+                "--trusted-ca-file=" + directory.resolve("ca.crt"),
+                "--cert-file=" + directory.resolve(MEMBER + ".crt"),
+                "--key-file=" + directory.resolve(MEMBER + ".key"),
+                "--peer-client-cert-auth",
+                "--peer-trusted-ca-file=" + directory.resolve("ca.crt"),
+                "--peer-cert-file=" + directory.resolve(MEMBER + ".crt"),
+                "--peer-key-file=" + directory.resolve(MEMBER + ".key"));
+    }
+
+    ChannelCredentials clientCredentials() throws IOException {
+        return TlsChannelCredentials.newBuilder()
+                .trustManager(directory.resolve("ca.crt").toFile())
+                .keyManager(
+                        directory.resolve(CLIENT + ".crt").toFile(),
+                        directory.resolve(CLIENT + ".key").toFile())
+                .build();
+    }
+}

@@ -1,0 +1,23 @@
+package io.jangada.bench.cluster;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Runs short commands, such as {@code jangada get}. */
+public final class ExternalCommands {
+    private ExternalCommands() {}
+
+    /** Returns what the command printed on both streams; throws if it failed. */
+    public static String run(List<String> command) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        ProcessCluster.useCurrentBuild(builder);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(String.join(" ", command) + " failed: " + output.strip());
+        }
+        return output;
+    }
+}

@@ -1,0 +1,637 @@
+package io.jangada.bench.cluster;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.jangada.api.etcdserverpb.ClusterGrpc;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.MemberAddRequest;
+import io.jangada.api.etcdserverpb.MemberPromoteRequest;
+import io.jangada.api.etcdserverpb.MoveLeaderRequest;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.api.etcdserverpb.StatusResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Runs the members of Jangada or etcd, usually three, as processes on loopback. It stops only
+ * processes that it started.
+ */
+public final class ProcessCluster implements AutoCloseable {
+    /** The servers that can be measured. All accept etcd's flags. */
+    public enum ServerProduct {
+        JANGADA("jangada"),
+        ETCD("etcd"),
+
+        /** Jangada held at cluster version 1, where its store is on the heap. */
+        JANGADA_IN_MEMORY("in-memory");
+
+        /** The products that most benchmarks compare. */
+        public static final List<ServerProduct> COMPARED = List.of(JANGADA, ETCD);
+
+        public final String label;
+
+        ServerProduct(String label) {
+            this.label = label;
+        }
+
+        List<String> command() {
+            if (this == ETCD) {
+                return List.of("etcd", "--log-level", "error");
+            }
+            String launcher = launcher();
+            return this == JANGADA
+                    ? List.of(launcher, "server", "--log-level", "warn")
+                    : List.of(
+                            launcher,
+                            "server",
+                            "--log-level",
+                            "warn",
+                            "--max-cluster-version",
+                            "1");
+        }
+    }
+
+    /**
+     * The resource limits of a member.
+     *
+     * @param wrapper a command prefix, such as {@code taskset}
+     * @param heap the JVM's heap size, in the syntax of -Xmx; empty for the member's default
+     */
+    public record ResourceLimits(List<String> wrapper, String heap) {
+        static final ResourceLimits NONE = new ResourceLimits(List.of(), "");
+    }
+
+    private static final int MEMBERS = 3;
+    private static final long READY_SECONDS = 60;
+    private static final long LONG_TIMEOUT_SECONDS = 1200;
+    private static final int SMALL_WINDOW_BYTES = 1 << 16;
+
+    /** A key that every cluster has. */
+    public static final ByteString READY = ByteString.copyFromUtf8("ready");
+
+    public final ServerProduct product;
+    private final int founders;
+    private final Path directory;
+    private final ResourceLimits limits;
+    private final @Nullable BenchCertificates certificates;
+    private final ChannelCredentials credentials;
+    private List<String> flags;
+    private final List<Path> dataDirectories = new ArrayList<>();
+    private final List<Integer> clientPorts;
+    private final List<Integer> peerPorts;
+    private final List<Process> processes = new ArrayList<>();
+    private final List<ManagedChannel> control = new ArrayList<>();
+
+    private ProcessCluster(
+            ServerProduct product,
+            int founders,
+            Path directory,
+            ResourceLimits limits,
+            List<String> flags,
+            @Nullable BenchCertificates certificates)
+            throws IOException {
+        this.certificates = certificates;
+        this.credentials =
+                certificates == null
+                        ? InsecureChannelCredentials.create()
+                        : certificates.clientCredentials();
+        this.product = product;
+        this.founders = founders;
+        this.directory = directory;
+        this.limits = limits;
+        this.flags = flags;
+        this.clientPorts = LoopbackPorts.free(founders);
+        this.peerPorts = LoopbackPorts.free(founders);
+    }
+
+    /** Starts three members with their data under {@code directory}, and waits until all serve. */
+    public static ProcessCluster start(ServerProduct product, Path directory) throws IOException {
+        return start(product, directory, List.of());
+    }
+
+    /** Starts a cluster whose members get {@code flags} in addition to the standard ones. */
+    public static ProcessCluster start(ServerProduct product, Path directory, List<String> flags)
+            throws IOException {
+        return start(product, directory, ResourceLimits.NONE, flags);
+    }
+
+    /** Starts a cluster whose members get additional flags and run within {@code limits}. */
+    public static ProcessCluster start(
+            ServerProduct product, Path directory, ResourceLimits limits, List<String> flags)
+            throws IOException {
+        return start(new ProcessCluster(product, MEMBERS, directory, limits, flags, null));
+    }
+
+    /**
+     * Starts {@code members} members, which use TLS for clients and peers if there are
+     * certificates.
+     */
+    public static ProcessCluster start(
+            ServerProduct product,
+            Path directory,
+            int members,
+            @Nullable BenchCertificates certificates)
+            throws IOException {
+        List<String> flags = certificates == null ? List.of() : certificates.memberFlags();
+        return start(
+                new ProcessCluster(
+                        product, members, directory, ResourceLimits.NONE, flags, certificates));
+    }
+
+    /** Starts a cluster of one member of Jangada. */
+    public static ProcessCluster startSingle(Path directory) throws IOException {
+        return start(ServerProduct.JANGADA, directory, 1, null);
+    }
+
+    private static ProcessCluster start(ProcessCluster cluster) throws IOException {
+        try {
+            for (int i = 0; i < cluster.founders; i++) {
+                cluster.addMember(i);
+            }
+            cluster.awaitReady();
+            IntStream.range(0, cluster.founders).forEach(cluster::awaitServing);
+            return cluster;
+        } catch (IOException | RuntimeException failed) {
+            cluster.close();
+            throw failed;
+        }
+    }
+
+    private void addMember(int i) throws IOException {
+        dataDirectories.add(directory.resolve(product.label + i));
+        processes.add(launch(i));
+        control.add(channel(clientPorts.get(i)));
+    }
+
+    private Process launch(int i) throws IOException {
+        List<String> command = new ArrayList<>(limits.wrapper);
+        command.addAll(product.command());
+        command.addAll(
+                List.of(
+                        "--name",
+                        "m" + i,
+                        "--data-dir",
+                        dataDirectories.get(i).toString(),
+                        "--listen-client-urls",
+                        url(clientPorts.get(i)),
+                        "--advertise-client-urls",
+                        url(clientPorts.get(i)),
+                        "--listen-peer-urls",
+                        url(peerPorts.get(i)),
+                        "--initial-advertise-peer-urls",
+                        url(peerPorts.get(i)),
+                        "--initial-cluster",
+                        initialCluster(),
+                        "--initial-cluster-state",
+                        i < founders ? "new" : "existing",
+                        "--quota-backend-bytes",
+                        Long.toString(64L << 30)));
+        command.addAll(flags);
+        File log = directory.resolve(product.label + i + ".log").toFile();
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
+        useCurrentBuild(builder);
+        if (!limits.heap.isEmpty()) {
+            builder.environment()
+                    .merge("JANGADA_JAVA_OPTS", "-Xmx" + limits.heap, ProcessCluster::joinOptions);
+        }
+        return builder.start();
+    }
+
+    /** Returns the path of the {@code jangada} command. */
+    public static String launcher() {
+        return Path.of(System.getProperty("jangada.root"), "jangada").toString();
+    }
+
+    /** Makes the launcher use the jars and the JDK of this process. */
+    public static void useCurrentBuild(ProcessBuilder builder) {
+        builder.environment().put("JANGADA_NO_BUILD", "1");
+        builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
+    }
+
+    /** Returns the flags that tell {@code snapshot restore} where and as what the member runs. */
+    public List<String> restoreFlags(int index) {
+        return List.of(
+                "--name=m" + index,
+                "--data-dir=" + dataDirectories.get(index),
+                "--initial-cluster=" + initialCluster(),
+                "--initial-advertise-peer-urls=" + url(peerPorts.get(index)));
+    }
+
+    public String clientUrl(int index) {
+        return url(clientPorts.get(index));
+    }
+
+    /** Deletes the data directory of a stopped member. */
+    public void deleteData(int index) throws IOException {
+        RunDirectory.delete(dataDirectories.get(index));
+    }
+
+    private static String joinOptions(String first, String second) {
+        return first + " " + second;
+    }
+
+    private String initialCluster() {
+        return IntStream.range(0, peerPorts.size())
+                .mapToObj(i -> "m" + i + "=" + url(peerPorts.get(i)))
+                .collect(Collectors.joining(","));
+    }
+
+    private String url(int port) {
+        return (certificates == null ? "http" : "https") + "://127.0.0.1:" + port;
+    }
+
+    /** Sends SIGKILL to a member and waits until it has exited. */
+    public void kill(int index) {
+        try {
+            processes.get(index).destroyForcibly().waitFor();
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", stop);
+        }
+    }
+
+    /** Sends SIGTERM to a member and waits until it has exited. */
+    public void terminate(int index) {
+        Process process = processes.get(index);
+        process.destroy();
+        var _ = process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    /** Transfers leadership to the next member. */
+    public void moveLeader() {
+        int leader = leader();
+        long target =
+                MaintenanceGrpc.newBlockingStub(control.get((leader + 1) % size()))
+                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .status(StatusRequest.getDefaultInstance())
+                        .getHeader()
+                        .getMemberId();
+        var _ =
+                MaintenanceGrpc.newBlockingStub(control.get(leader))
+                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
+    }
+
+    /** Restarts a stopped member on the same data directory and ports. */
+    public void restart(int index) throws IOException {
+        control.get(index).shutdownNow();
+        processes.set(index, launch(index));
+        control.set(index, channel(clientPorts.get(index)));
+    }
+
+    /**
+     * Stops all members with SIGTERM, starts them together and waits until all serve. Returns the
+     * mean CPU time that a member took until it served a linearizable read, in seconds.
+     */
+    public double restartAll() throws IOException {
+        // The leader stops last, so that it has no follower to hand over to.
+        int leader = leader();
+        for (int i = 1; i <= size(); i++) {
+            terminate((leader + i) % size());
+        }
+        for (int i = 0; i < size(); i++) {
+            restart(i);
+        }
+        long nanos = 0;
+        for (int i = 0; i < size(); i++) {
+            awaitServing(i);
+            nanos += ProcessCounters.cpuNanos(processes.get(i).pid());
+        }
+        return nanos / 1e9 / size();
+    }
+
+    /**
+     * Returns whether every member's JVM has mapped an AOT cache. A JVM silently ignores a stale
+     * one.
+     */
+    public boolean hasAotCache() throws IOException {
+        for (Process process : processes) {
+            if (!Files.readString(Path.of("/proc/" + process.pid() + "/maps")).contains(".aot\n")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Waits until every member has a snapshot or a checkpoint and is not writing one. */
+    public void awaitSnapshots() {
+        for (Path data : dataDirectories) {
+            var _ =
+                    Polling.until(
+                            product.label + " wrote no snapshot",
+                            LONG_TIMEOUT_SECONDS,
+                            () -> hasSnapshot(data) ? Optional.of(true) : Optional.empty());
+        }
+    }
+
+    private static boolean hasSnapshot(Path data) {
+        try (Stream<Path> files = Files.walk(data)) {
+            List<String> snapshots =
+                    files.map(file -> file.getFileName().toString())
+                            .filter(name ->
+                                    name.endsWith(".snap")
+                                            || name.matches(
+                                                    "(snapshot|checkpoint)-[0-9a-f]{16}-.*"))
+                            .toList();
+            return !snapshots.isEmpty()
+                    && snapshots.stream().noneMatch(name -> name.endsWith(".part"));
+        } catch (IOException | UncheckedIOException changing) {
+            return false;
+        }
+    }
+
+    /** Kills and restarts the members one at a time, with different flags. */
+    public void restartWith(List<String> newFlags) throws IOException {
+        flags = newFlags;
+        for (int i = 0; i < processes.size(); i++) {
+            kill(i);
+            restart(i);
+            awaitServing(i);
+        }
+    }
+
+    /** Adds a learner without starting its process, and returns its id. */
+    public long addLearner() throws IOException {
+        int peer = LoopbackPorts.free(1).getFirst();
+        MemberAddRequest request =
+                MemberAddRequest.newBuilder().addPeerURLs(url(peer)).setIsLearner(true).build();
+        ManagedChannel leader = control.get(leader());
+        long id =
+                Polling.until(
+                        product.label + " added no learner",
+                        () -> {
+                            try {
+                                return Optional.of(
+                                        ClusterGrpc.newBlockingStub(leader)
+                                                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                                                .memberAdd(request)
+                                                .getMember()
+                                                .getID());
+                            } catch (StatusRuntimeException unhealthy) {
+                                // This fails until the members have been connected for five
+                                // seconds.
+                                return Optional.empty();
+                            }
+                        });
+        peerPorts.add(peer);
+        clientPorts.addAll(LoopbackPorts.free(1));
+        return id;
+    }
+
+    /** Starts the process of the added learner and returns its index. */
+    public int startLearner() throws IOException {
+        addMember(processes.size());
+        return processes.size() - 1;
+    }
+
+    /** Retries until the learner has been promoted to a voter. */
+    public void promote(long id) {
+        ManagedChannel leader = control.get(leader());
+        var _ =
+                Polling.until(
+                        product.label + " promoted no learner",
+                        LONG_TIMEOUT_SECONDS,
+                        () -> {
+                            try {
+                                return Optional.of(
+                                        ClusterGrpc.newBlockingStub(leader)
+                                                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                                                .memberPromote(
+                                                        MemberPromoteRequest.newBuilder()
+                                                                .setID(id)
+                                                                .build()));
+                            } catch (StatusRuntimeException behind) {
+                                return Optional.empty();
+                            }
+                        });
+    }
+
+    private ManagedChannel channel(int port) {
+        return channelBuilder(port).build();
+    }
+
+    private NettyChannelBuilder channelBuilder(int port) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port, credentials);
+    }
+
+    /**
+     * Opens one of the {@link LoadChannels} to member {@code index} and waits until it is
+     * connected. The caller shuts it down.
+     */
+    public ManagedChannel connectForLoad(int index) {
+        return LoadChannels.connect(channelBuilder(clientPorts.get(index)));
+    }
+
+    /** Opens a new connection to member {@code index}; the caller shuts it down. */
+    public ManagedChannel connect(int index) {
+        return channel(clientPorts.get(index));
+    }
+
+    /**
+     * Opens a connection with a small flow-control window, so that unread responses stay on the
+     * server.
+     */
+    public ManagedChannel connectWithSmallWindow(int index) {
+        return channelBuilder(clientPorts.get(index))
+                .initialFlowControlWindow(SMALL_WINDOW_BYTES)
+                .build();
+    }
+
+    /** Returns the directories in which Jangada's members keep their log and snapshots. */
+    public List<Path> dataDirectories() {
+        return dataDirectories.stream().map(one -> one.resolve("member")).toList();
+    }
+
+    public int size() {
+        return founders;
+    }
+
+    private void awaitReady() {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        while (true) {
+            // After a slow start, gRPC would otherwise wait many seconds before it connects again.
+            control.forEach(ManagedChannel::resetConnectBackoff);
+            try {
+                KVGrpc.newBlockingStub(control.getFirst())
+                        .withDeadlineAfter(2, TimeUnit.SECONDS)
+                        .put(PutRequest.newBuilder().setKey(READY).build());
+                leader();
+                return;
+            } catch (StatusRuntimeException | IllegalStateException notYet) {
+                if (System.nanoTime() > end) {
+                    throw new IllegalStateException(
+                            product.label
+                                    + " accepted no write within a minute ("
+                                    + notYet.getMessage()
+                                    + "); see its logs",
+                            notYet);
+                }
+                pause();
+            }
+        }
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(200);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", stop);
+        }
+    }
+
+    /** Returns the index of the current leader. */
+    public int leader() {
+        return findLeader()
+                .orElseThrow(() -> new IllegalStateException(product.label + " has no leader"));
+    }
+
+    /** Finds the member that reports itself as the leader, skipping members that do not respond. */
+    public Optional<Integer> findLeader() {
+        for (int i = 0; i < control.size(); i++) {
+            try {
+                StatusResponse status =
+                        MaintenanceGrpc.newBlockingStub(control.get(i))
+                                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                                .status(StatusRequest.getDefaultInstance());
+                if (status.getLeader() == status.getHeader().getMemberId()) {
+                    return Optional.of(i);
+                }
+            } catch (StatusRuntimeException away) {
+                // Another member may be the leader.
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Waits until the member has served a linearizable read. */
+    public void awaitServing(int index) {
+        await(index, RangeRequest.newBuilder().setKey(READY).build());
+    }
+
+    /** Waits until a serializable read on the member returns {@code key}. */
+    public void awaitKey(int index, ByteString key) {
+        await(index, RangeRequest.newBuilder().setKey(key).setSerializable(true).build());
+    }
+
+    private void await(int index, RangeRequest request) {
+        ManagedChannel channel = control.get(index);
+        var _ =
+                Polling.until(
+                        product.label + index + " served no read",
+                        LONG_TIMEOUT_SECONDS,
+                        () -> {
+                            if (!processes.get(index).isAlive()) {
+                                throw new IllegalStateException(
+                                        product.label
+                                                + index
+                                                + " has exited; see its log in "
+                                                + directory);
+                            }
+                            channel.resetConnectBackoff();
+                            return read(channel, request);
+                        });
+    }
+
+    private static Optional<RangeResponse> read(ManagedChannel channel, RangeRequest request) {
+        try {
+            RangeResponse response =
+                    KVGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(1, TimeUnit.SECONDS)
+                            .range(request);
+            return response.getKvsCount() > 0 ? Optional.of(response) : Optional.empty();
+        } catch (StatusRuntimeException notYet) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a connection for requests that are not measured. */
+    public ManagedChannel control() {
+        return control.getFirst();
+    }
+
+    /** Returns the total user and system CPU time of the processes so far, in microseconds. */
+    public long cpuMicros() {
+        long nanos = 0;
+        for (Process process : processes) {
+            nanos += ProcessCounters.cpuNanos(process.pid());
+        }
+        return nanos / 1000;
+    }
+
+    /**
+     * Returns a member's counter from {@code /proc/PID/io}, such as {@code rchar} or {@code wchar}.
+     */
+    public long ioCounter(int index, String counter) {
+        return ProcessCounters.counter(processes.get(index), "io", counter);
+    }
+
+    /** Returns the total size of a member's files. */
+    public long diskBytes(int index) throws IOException {
+        try (Stream<Path> files = Files.walk(dataDirectories.get(index))) {
+            // The length of a file that the member has just deleted is 0.
+            return files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
+        } catch (UncheckedIOException unreadable) {
+            if (unreadable.getCause() instanceof NoSuchFileException) {
+                return diskBytes(index);
+            }
+            throw unreadable.getCause();
+        }
+    }
+
+    /** Returns the highest peak resident memory of any member. */
+    public long residentBytesMax() {
+        return statusBytesMax("VmHWM");
+    }
+
+    /** Returns the highest value that any member has for a size in {@code /proc/PID/status}. */
+    public long statusBytesMax(String name) {
+        long most = 0;
+        for (Process process : processes) {
+            most = Math.max(most, ProcessCounters.counter(process, "status", name) << 10);
+        }
+        return most;
+    }
+
+    @Override
+    public void close() {
+        control.forEach(ManagedChannel::shutdownNow);
+        processes.forEach(Process::destroy);
+        for (Process process : processes) {
+            try {
+                if (!process.waitFor(10, TimeUnit.SECONDS)) {
+                    process.destroyForcibly();
+                }
+            } catch (InterruptedException stop) {
+                process.destroyForcibly();
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

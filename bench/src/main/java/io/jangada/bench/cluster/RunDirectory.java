@@ -1,0 +1,58 @@
+package io.jangada.bench.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** The {@code --dir} option: creates the data directory of a run, on a disk with a real fsync. */
+public final class RunDirectory {
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description =
+                    "Directory for the members' data; must not be on a tmpfs (default:"
+                            + " .jangada/bench).")
+    private @Nullable Path directory;
+
+    /** Creates a new directory under {@code --dir}. */
+    public Path create() throws IOException {
+        return createUnder(directory != null ? directory : Path.of(".jangada", "bench"));
+    }
+
+    /** Throws, with {@code advice} in the message, unless the disk has {@code bytes} free. */
+    public void requireFreeBytes(double bytes, String advice) throws IOException {
+        Path run = create();
+        long free = Files.getFileStore(run).getUsableSpace();
+        delete(run);
+        if (bytes > free) {
+            throw new IOException(
+                    "the run needs %.0f MiB of disk, but %d MiB are free; %s or choose --dir"
+                            .formatted(bytes / (1 << 20), free >> 20, advice));
+        }
+    }
+
+    public static Path createUnder(Path parent) throws IOException {
+        Files.createDirectories(parent);
+        if (Files.getFileStore(parent).type().equals("tmpfs")) {
+            throw new IOException(
+                    parent
+                            + " is on a tmpfs, where fsync costs nothing; choose another directory"
+                            + " with --dir");
+        }
+        return Files.createTempDirectory(parent.toAbsolutePath(), "run");
+    }
+
+    public static void delete(Path run) throws IOException {
+        try (Stream<Path> files = Files.walk(run)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

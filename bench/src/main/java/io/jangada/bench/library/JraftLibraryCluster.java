@@ -1,0 +1,123 @@
+package io.jangada.bench.library;
+
+import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+
+import io.jangada.bench.cluster.LoopbackPorts;
+import io.jangada.bench.cluster.Polling;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Three SOFAJRaft nodes in this JVM, with jraft's own RPC and default log storage. The log and the
+ * vote are fsynced; the other settings are the defaults.
+ */
+final class JraftLibraryCluster implements LibraryCluster {
+    private static final String GROUP = "bench";
+
+    /** A member and the checksum of what it has applied. */
+    private record JraftMember(RaftGroupService service, Node node, CommandChecksum sum) {}
+
+    private final List<JraftMember> members = new ArrayList<>();
+    private volatile Node leader;
+
+    private JraftLibraryCluster(Path directory) throws IOException {
+        List<PeerId> peers = new ArrayList<>();
+        for (int port : LoopbackPorts.free(MEMBERS)) {
+            peers.add(new PeerId("127.0.0.1", port));
+        }
+        for (int i = 0; i < MEMBERS; i++) {
+            members.add(member(directory.resolve("jraft" + (i + 1)), peers.get(i), peers));
+        }
+        leader = members.getFirst().node();
+    }
+
+    static LibraryCluster start(Path directory) throws IOException {
+        JraftLibraryCluster cluster = new JraftLibraryCluster(directory);
+        cluster.locateLeader();
+        return cluster;
+    }
+
+    private static JraftMember member(Path directory, PeerId self, List<PeerId> peers)
+            throws IOException {
+        Files.createDirectories(directory);
+        RaftOptions raft = new RaftOptions();
+        raft.setSync(true);
+        raft.setSyncMeta(true);
+        CommandChecksum sum = new CommandChecksum();
+        NodeOptions options = new NodeOptions();
+        options.setRaftOptions(raft);
+        options.setElectionTimeoutMs(1000);
+        options.setInitialConf(new Configuration(peers));
+        options.setFsm(new JraftChecksumStateMachine(sum));
+        options.setLogUri(directory.resolve("log").toString());
+        options.setRaftMetaUri(directory.resolve("meta").toString());
+        RaftGroupService service = new RaftGroupService(GROUP, self, options);
+        return new JraftMember(service, service.start(), sum);
+    }
+
+    private static final class JraftChecksumStateMachine extends StateMachineAdapter {
+        private final CommandChecksum sum;
+
+        private JraftChecksumStateMachine(CommandChecksum sum) {
+            this.sum = sum;
+        }
+
+        @Override
+        public void onApply(Iterator entries) {
+            while (entries.hasNext()) {
+                sum.add(entries.getData());
+                if (entries.done() != null) {
+                    entries.done().run(Status.OK());
+                }
+                entries.next();
+            }
+        }
+    }
+
+    @Override
+    public void propose(byte[] command, Consumer<@Nullable String> done) {
+        leader.apply(
+                new Task(
+                        ByteBuffer.wrap(command),
+                        status -> done.accept(status.isOk() ? null : status.toString())));
+    }
+
+    @Override
+    public void locateLeader() {
+        leader =
+                Polling.until(
+                        "jraft elected no leader",
+                        () ->
+                                members.stream()
+                                        .map(JraftMember::node)
+                                        .filter(Node::isLeader)
+                                        .findFirst());
+    }
+
+    @Override
+    public AppliedTotals applied(int member) {
+        return members.get(member).sum().current();
+    }
+
+    @Override
+    public void close() {
+        members.forEach(member -> member.service().shutdown());
+    }
+}

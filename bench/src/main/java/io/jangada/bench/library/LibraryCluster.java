@@ -1,0 +1,71 @@
+package io.jangada.bench.library;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * Three members of one Raft library in this JVM, connected over loopback, each with its own log
+ * directory. Each member keeps a checksum of the commands that it applied, so that they can be
+ * compared.
+ */
+interface LibraryCluster extends AutoCloseable {
+    int MEMBERS = 3;
+
+    /** The libraries that are compared. */
+    enum LibraryProduct {
+        JANGADA("jangada"),
+        JRAFT("jraft");
+
+        final String label;
+
+        LibraryProduct(String label) {
+            this.label = label;
+        }
+    }
+
+    /** The number of commands that a member applied, and the sum of their first eight bytes. */
+    record AppliedTotals(long count, long sum) {}
+
+    /** Starts three members under {@code directory} and waits for a leader. */
+    static LibraryCluster start(LibraryProduct product, Path directory) throws IOException {
+        return switch (product) {
+            case JANGADA -> JangadaLibraryCluster.start(directory);
+            case JRAFT -> JraftLibraryCluster.start(directory);
+        };
+    }
+
+    /**
+     * Proposes a command at the leader. {@code done} is called on a thread of the library, with
+     * null once the leader has applied the command, or else with the reason for the failure.
+     */
+    void propose(byte[] command, Consumer<@Nullable String> done);
+
+    /** Directs subsequent proposals to the current leader. */
+    void locateLeader();
+
+    /** Returns what a member has applied so far; members are numbered from 0. */
+    AppliedTotals applied(int member);
+
+    @Override
+    void close();
+
+    /** Counts and sums commands. Only the apply thread writes; any thread may read. */
+    final class CommandChecksum {
+        private volatile AppliedTotals current = new AppliedTotals(0, 0);
+
+        void add(ByteBuffer command) {
+            AppliedTotals before = current;
+            current =
+                    new AppliedTotals(
+                            before.count() + 1, before.sum() + command.getLong(command.position()));
+        }
+
+        AppliedTotals current() {
+            return current;
+        }
+    }
+}

@@ -1,0 +1,405 @@
+package io.jangada.bench.load;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.CompactionRequest;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.PutResponse;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.report.LoadMeasurement;
+
+import org.HdrHistogram.ConcurrentHistogram;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Generates closed-loop load for Jangada and etcd alike: each client has one request in flight, and
+ * clients share connections. Keys have 24 bytes, and values are random, usually 256 bytes.
+ */
+public final class ClosedLoopLoad {
+    public static final int KEYS = 100_000;
+    static final int VALUE_BYTES = 256;
+    private static final int VALUES = 4096;
+    private static final int PUTS_PER_TRANSACTION = 100;
+    private static final int PAGE = 1000;
+    private static final int CLIENTS_PER_CONNECTION = 50;
+    private static final long LEASE_SECONDS = 3600;
+
+    /** The operation that the clients perform. */
+    public enum OperationKind {
+        PUT("put"),
+        GET("get"),
+
+        /** Each client renews its own lease. */
+        RENEW("lease"),
+
+        /** Not a closed loop: the clients watch the puts of one writer. */
+        WATCH("watch");
+
+        public final String label;
+
+        OperationKind(String label) {
+            this.label = label;
+        }
+    }
+
+    private final ProcessCluster cluster;
+    private final ByteString[] keys;
+    private final ByteString[] values;
+
+    /** The highest revision acknowledged for each key, which the key must have in the end. */
+    private final AtomicLongArray acknowledged;
+
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+    public ClosedLoopLoad(ProcessCluster cluster) {
+        this(cluster, KEYS);
+    }
+
+    public ClosedLoopLoad(ProcessCluster cluster, int keyCount) {
+        this(cluster, keyCount, VALUE_BYTES);
+    }
+
+    public ClosedLoopLoad(ProcessCluster cluster, int keyCount, int valueBytes) {
+        this.cluster = cluster;
+        this.values = new ByteString[Math.min(VALUES, keyCount)];
+        this.keys = new ByteString[keyCount];
+        this.acknowledged = new AtomicLongArray(keyCount);
+        Random random = new Random(7);
+        for (int i = 0; i < keyCount; i++) {
+            keys[i] = ByteString.copyFromUtf8("key-%020d".formatted(i));
+        }
+        for (int i = 0; i < values.length; i++) {
+            byte[] value = new byte[valueBytes];
+            random.nextBytes(value);
+            values[i] = ByteString.copyFrom(value);
+        }
+    }
+
+    public ProcessCluster cluster() {
+        return cluster;
+    }
+
+    /** Writes every key once, so that both products hold the same data however fast they are. */
+    public void fill() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
+        for (int first = 0; first < keys.length; first += PUTS_PER_TRANSACTION) {
+            int end = Math.min(keys.length, first + PUTS_PER_TRANSACTION);
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            for (int i = first; i < end; i++) {
+                puts.addSuccessBuilder()
+                        .getRequestPutBuilder()
+                        .setKey(keys[i])
+                        .setValue(values[i % values.length]);
+            }
+            long revision =
+                    kv.withDeadlineAfter(60, TimeUnit.SECONDS)
+                            .txn(puts.build())
+                            .getHeader()
+                            .getRevision();
+            for (int i = first; i < end; i++) {
+                acknowledged.set(i, revision);
+            }
+        }
+    }
+
+    /** Runs {@code clients} clients for {@code seconds}; throws if any operation fails. */
+    public LoadMeasurement run(OperationKind kind, int clients, boolean leaderOnly, double seconds)
+            throws InterruptedException {
+        return run(kind, clients, leaderOnly, seconds, _ -> {});
+    }
+
+    /** Also passes the latency of each operation, in nanoseconds, to {@code each}. */
+    public LoadMeasurement run(
+            OperationKind kind, int clients, boolean leaderOnly, double seconds, LongConsumer each)
+            throws InterruptedException {
+        if (kind == OperationKind.WATCH) {
+            return new WatchLoad(cluster).run(clients, seconds).events();
+        }
+        List<ManagedChannel> channels = connect(clients, leaderOnly);
+        List<Long> leases = kind == OperationKind.RENEW ? grant(clients) : List.of();
+        ConcurrentHistogram latencies = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
+        LongConsumer record =
+                nanos -> {
+                    latencies.recordValue(nanos);
+                    each.accept(nanos);
+                };
+        CountDownLatch running = new CountDownLatch(clients);
+        try {
+            long cpu = cluster.cpuMicros();
+            long start = System.nanoTime();
+            long end = start + (long) (seconds * 1e9);
+            for (int i = 0; i < clients; i++) {
+                KVGrpc.KVStub stub = KVGrpc.newStub(channels.get(i % channels.size()));
+                switch (kind) {
+                    case PUT -> new PutLoop(stub, end, record, running).next();
+                    case GET -> new GetLoop(stub, end, record, running).next();
+                    case RENEW ->
+                            new KeepAliveLoop(
+                                            channels.get(i % channels.size()),
+                                            leases.get(i),
+                                            end,
+                                            record,
+                                            running)
+                                    .next();
+                    case WATCH ->
+                            throw new IllegalArgumentException(
+                                    "the watch workload is not a closed loop");
+                }
+            }
+            if (!running.await((long) seconds + 30, TimeUnit.SECONDS)) {
+                throw new IllegalStateException(
+                        cluster.product.label
+                                + " did not complete its requests within 30 s after the run ended");
+            }
+            Throwable failed = failure.get();
+            if (failed != null) {
+                throw new IllegalStateException(
+                        cluster.product.label + " failed an operation: " + failed, failed);
+            }
+            return LoadMeasurement.of(
+                    latencies, (System.nanoTime() - start) / 1e9, cluster.cpuMicros() - cpu);
+        } finally {
+            channels.forEach(ManagedChannel::shutdownNow);
+        }
+    }
+
+    /** Returns the number of connections that spread {@code clients} over {@code members}. */
+    static int connectionCount(int clients, int members) {
+        return Math.max(Math.min(clients, members), clients / CLIENTS_PER_CONNECTION);
+    }
+
+    /** Counts from the leader, so that both products have as many clients on their leader. */
+    private List<ManagedChannel> connect(int clients, boolean leaderOnly) {
+        int count = connectionCount(clients, leaderOnly ? 1 : cluster.size());
+        int leader = cluster.leader();
+        List<ManagedChannel> channels = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            channels.add(
+                    cluster.connectForLoad(
+                            leaderOnly ? leader : (leader + 1 + i) % cluster.size()));
+        }
+        return channels;
+    }
+
+    /** One client: each response triggers the next request until the time is up. */
+    private abstract class ClientLoop<T> implements StreamObserver<T> {
+        private final long end;
+        private final LongConsumer record;
+        private final CountDownLatch running;
+        private long sentNanos;
+        int key;
+
+        private ClientLoop(long end, LongConsumer record, CountDownLatch running) {
+            this.end = end;
+            this.record = record;
+            this.running = running;
+        }
+
+        abstract void send();
+
+        void stop() {}
+
+        void next() {
+            long now = System.nanoTime();
+            if (now >= end || failure.get() != null) {
+                stop();
+                running.countDown();
+                return;
+            }
+            sentNanos = now;
+            key = ThreadLocalRandom.current().nextInt(keys.length);
+            send();
+        }
+
+        @Override
+        public void onError(Throwable failed) {
+            failure.compareAndSet(null, failed);
+            running.countDown();
+        }
+
+        @Override
+        public void onCompleted() {
+            record.accept(System.nanoTime() - sentNanos);
+            next();
+        }
+    }
+
+    private final class PutLoop extends ClientLoop<PutResponse> {
+        private final KVGrpc.KVStub stub;
+
+        private PutLoop(KVGrpc.KVStub stub, long end, LongConsumer record, CountDownLatch running) {
+            super(end, record, running);
+            this.stub = stub;
+        }
+
+        @Override
+        void send() {
+            ByteString value = values[ThreadLocalRandom.current().nextInt(values.length)];
+            stub.put(PutRequest.newBuilder().setKey(keys[key]).setValue(value).build(), this);
+        }
+
+        @Override
+        public void onNext(PutResponse reply) {
+            acknowledged.accumulateAndGet(key, reply.getHeader().getRevision(), Math::max);
+        }
+    }
+
+    private final class GetLoop extends ClientLoop<RangeResponse> {
+        private final KVGrpc.KVStub stub;
+
+        private GetLoop(KVGrpc.KVStub stub, long end, LongConsumer record, CountDownLatch running) {
+            super(end, record, running);
+            this.stub = stub;
+        }
+
+        @Override
+        void send() {
+            stub.range(RangeRequest.newBuilder().setKey(keys[key]).build(), this);
+        }
+
+        @Override
+        public void onNext(RangeResponse reply) {
+            long seen = reply.getKvsCount() == 0 ? 0 : reply.getKvs(0).getModRevision();
+            // Nothing is written while gets are measured, so a get must see every acknowledged put.
+            if (seen < acknowledged.get(key)) {
+                failure.compareAndSet(null, new IllegalStateException("stale read of key " + key));
+            }
+        }
+    }
+
+    /** Renews one lease on a stream of its own. */
+    private final class KeepAliveLoop extends ClientLoop<LeaseKeepAliveResponse> {
+        private final LeaseKeepAliveRequest request;
+        private final StreamObserver<LeaseKeepAliveRequest> stream;
+        private volatile boolean finished;
+
+        private KeepAliveLoop(
+                ManagedChannel channel,
+                long lease,
+                long end,
+                LongConsumer record,
+                CountDownLatch running) {
+            super(end, record, running);
+            this.request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+            this.stream = LeaseGrpc.newStub(channel).leaseKeepAlive(this);
+        }
+
+        @Override
+        void send() {
+            stream.onNext(request);
+        }
+
+        @Override
+        void stop() {
+            finished = true;
+            stream.onCompleted();
+        }
+
+        @Override
+        public void onNext(LeaseKeepAliveResponse reply) {
+            if (reply.getTTL() <= 0) {
+                failure.compareAndSet(
+                        null, new IllegalStateException("a lease expired although it was renewed"));
+            }
+            super.onCompleted();
+        }
+
+        @Override
+        public void onError(Throwable failed) {
+            if (!finished) {
+                super.onError(failed);
+            }
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    private List<Long> grant(int count) {
+        LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(cluster.control());
+        LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+        return IntStream.range(0, count).mapToObj(_ -> leases.leaseGrant(request).getID()).toList();
+    }
+
+    /**
+     * Compacts overwritten revisions, so that growing history distorts neither product's results.
+     */
+    public void compact() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
+        long revision =
+                kv.range(RangeRequest.newBuilder().setKey(keys[0]).build())
+                        .getHeader()
+                        .getRevision();
+        kv.withDeadlineAfter(60, TimeUnit.SECONDS)
+                .compact(
+                        CompactionRequest.newBuilder()
+                                .setRevision(revision)
+                                .setPhysical(true)
+                                .build());
+    }
+
+    /**
+     * Reads all keys back and returns how many were acknowledged; throws if one has the wrong
+     * revision.
+     */
+    public long verify() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
+        long found = 0;
+        for (int first = 0; first < keys.length; first += PAGE) {
+            int end = Math.min(keys.length, first + PAGE);
+            RangeResponse page =
+                    kv.range(
+                            RangeRequest.newBuilder()
+                                    .setKey(keys[first])
+                                    .setKeysOnly(true)
+                                    .setRangeEnd(
+                                            keys[end - 1].concat(ByteString.copyFrom(new byte[1])))
+                                    .build());
+            Map<ByteString, Long> seen = new HashMap<>();
+            page.getKvsList().forEach(pair -> seen.put(pair.getKey(), pair.getModRevision()));
+            for (int i = first; i < end; i++) {
+                long revision = acknowledged.get(i);
+                if (revision != 0) {
+                    check(keys[i], revision, seen.get(keys[i]));
+                    found++;
+                }
+            }
+        }
+        return found;
+    }
+
+    private void check(ByteString key, long acknowledgedAt, @Nullable Long seenAt) {
+        if (seenAt == null || seenAt != acknowledgedAt) {
+            throw new IllegalStateException(
+                    "%s acknowledged %s at revision %d, but reading it returns revision %s"
+                            .formatted(
+                                    cluster.product.label,
+                                    key.toStringUtf8(),
+                                    acknowledgedAt,
+                                    seenAt));
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.jangada.bench.load;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.cluster.ProcessCluster;
+
+import org.HdrHistogram.ConcurrentHistogram;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Closed-loop writers that survive the death of a member. A call that fails, or gets no response
+ * within at most {@value #DEADLINE_MILLIS} ms, is retried on the next member. Each writer has its
+ * own connections and keys, and puts each key until it is acknowledged.
+ */
+public final class RetryingWriters implements AutoCloseable {
+    private static final long DEADLINE_MILLIS = 250;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int PAGE = 1000;
+    private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
+
+    private final ProcessCluster cluster;
+    private final List<WriterLoop> writers = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final WritePauseTracker pauses = new WritePauseTracker();
+    private final ConcurrentHistogram latencies =
+            new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
+    private volatile boolean stopping;
+
+    public RetryingWriters(ProcessCluster cluster, int count) {
+        this.cluster = cluster;
+        for (int i = 0; i < count; i++) {
+            writers.add(new WriterLoop(i));
+        }
+    }
+
+    public ProcessCluster cluster() {
+        return cluster;
+    }
+
+    public WritePauseTracker pauses() {
+        return pauses;
+    }
+
+    /** One writer, used by one thread at a time. */
+    private final class WriterLoop {
+        private final int number;
+        private final List<ManagedChannel> channels = new ArrayList<>();
+
+        /** The revision at which each key's put was acknowledged. */
+        private final List<Long> revisions = new ArrayList<>();
+
+        private int member;
+
+        private WriterLoop(int number) {
+            this.number = number;
+            this.member = number % cluster.size();
+            for (int i = 0; i < cluster.size(); i++) {
+                channels.add(cluster.connect(i));
+            }
+        }
+
+        private void run() {
+            long startNanos = System.nanoTime();
+            while (!stopping) {
+                try {
+                    revisions.add(put());
+                    long now = System.nanoTime();
+                    pauses.recordAcknowledgement(now);
+                    latencies.recordValue(now - startNanos);
+                    startNanos = now;
+                } catch (StatusRuntimeException failed) {
+                    member = (member + 1) % channels.size();
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                }
+            }
+        }
+
+        private long put() {
+            return KVGrpc.newBlockingStub(channels.get(member))
+                    .withDeadlineAfter(deadlineMillis(), TimeUnit.MILLISECONDS)
+                    .put(
+                            PutRequest.newBuilder()
+                                    .setKey(key(revisions.size()))
+                                    .setValue(VALUE)
+                                    .build())
+                    .getHeader()
+                    .getRevision();
+        }
+
+        /** Randomised, so that the writers do not all retry at the same moments after a kill. */
+        private static long deadlineMillis() {
+            return ThreadLocalRandom.current().nextLong(DEADLINE_MILLIS / 2, DEADLINE_MILLIS + 1);
+        }
+
+        private ByteString key(int i) {
+            return ByteString.copyFromUtf8("writer-%03d-%010d".formatted(number, i));
+        }
+
+        /**
+         * A retried put may be applied twice, so a key may have a higher revision than was
+         * acknowledged.
+         */
+        private void verify(KVGrpc.KVBlockingStub kv) {
+            for (int first = 0; first < revisions.size(); first += PAGE) {
+                int end = Math.min(first + PAGE, revisions.size());
+                Map<ByteString, Long> seen = new HashMap<>();
+                for (KeyValue each :
+                        kv.range(
+                                        RangeRequest.newBuilder()
+                                                .setKey(key(first))
+                                                .setRangeEnd(key(end))
+                                                .build())
+                                .getKvsList()) {
+                    seen.put(each.getKey(), each.getModRevision());
+                }
+                for (int i = first; i < end; i++) {
+                    long shown = seen.getOrDefault(key(i), 0L);
+                    if (shown < revisions.get(i)) {
+                        throw new IllegalStateException(
+                                "%s acknowledged %s at revision %d, but reading it returns revision %d"
+                                        .formatted(
+                                                cluster.product.label,
+                                                key(i).toStringUtf8(),
+                                                revisions.get(i),
+                                                shown));
+                    }
+                }
+            }
+        }
+    }
+
+    public void start() {
+        stopping = false;
+        pauses.begin(System.nanoTime());
+        for (WriterLoop writer : writers) {
+            threads.add(Thread.ofPlatform().name("writer-" + writer.number).start(writer::run));
+        }
+    }
+
+    public void stop() throws InterruptedException {
+        stopping = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        threads.clear();
+    }
+
+    /** Returns the p99 latency of the puts since the last call, including their retries. */
+    public double takeP99Millis() {
+        double p99 = latencies.getValueAtPercentile(99) / 1e6;
+        latencies.reset();
+        return p99;
+    }
+
+    /** Waits for {@code puts} further acknowledgements. */
+    public void awaitMore(int puts) {
+        long enough = pauses.count() + puts;
+        var _ =
+                Polling.until(
+                        cluster.product.label + " acknowledged too few puts",
+                        () -> pauses.count() >= enough ? Optional.of(true) : Optional.empty());
+    }
+
+    /** Resets the reconnect backoff of all connections, after a member has returned. */
+    public void reconnect() {
+        for (WriterLoop writer : writers) {
+            writer.channels.forEach(ManagedChannel::resetConnectBackoff);
+        }
+    }
+
+    /** Reads all keys back and returns the number of acknowledged puts; throws if one is lost. */
+    public int verify() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
+        int count = 0;
+        for (WriterLoop writer : writers) {
+            writer.verify(kv);
+            count += writer.revisions.size();
+        }
+        return count;
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+        for (WriterLoop writer : writers) {
+            writer.channels.forEach(ManagedChannel::shutdownNow);
+        }
+    }
+}

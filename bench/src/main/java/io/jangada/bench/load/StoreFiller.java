@@ -1,0 +1,151 @@
+package io.jangada.bench.load;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.RequestOp;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.report.BenchOutput;
+
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Fills a store with distinct keys and random values, in sequential transactions of 100 puts, or of
+ * 1 MiB if that is less. The keys arrive in no order, as ascending keys are the best case of every
+ * storage engine.
+ */
+public final class StoreFiller {
+
+    public static final int TXN_BYTES_MAX = 1 << 20;
+
+    private static final int DEFAULT_VALUE_BYTES = 1024;
+    private static final int TXN_PUTS_MAX = 100;
+    private static final int CLIENTS = 20;
+    private static final int SAMPLE_KEYS = 2000;
+
+    /** Odd, so that multiplying by it maps different numbers to different keys. */
+    private static final long SCATTER = 0x9e3779b97f4a7c15L;
+
+    private final ProcessCluster cluster;
+    private final int valueBytes;
+    private final int putsPerTxn;
+
+    public StoreFiller(ProcessCluster cluster) {
+        this(cluster, DEFAULT_VALUE_BYTES);
+    }
+
+    public StoreFiller(ProcessCluster cluster, int valueBytes) {
+        this.cluster = cluster;
+        this.valueBytes = valueBytes;
+        this.putsPerTxn = Math.min(TXN_PUTS_MAX, TXN_BYTES_MAX / valueBytes);
+    }
+
+    /** Writes until {@code bytes} of values are stored. */
+    public void fill(long bytes) {
+        fillKeys(Math.ceilDiv(bytes, valueBytes));
+    }
+
+    /** Writes the keys with the numbers from 0 up to {@code keys}. */
+    public void fillKeys(long keys) {
+        ManagedChannel channel = cluster.connect(cluster.leader());
+        try {
+            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+            for (long first = 0; first < keys; first += putsPerTxn) {
+                TxnRequest txn = transaction(first, Math.min(keys, first + putsPerTxn));
+                var _ =
+                        Polling.until(
+                                cluster.product.label + " accepted no write",
+                                () -> tryWrite(kv, txn));
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** A long fill may meet an election. Writing the same values again is harmless. */
+    private static Optional<TxnResponse> tryWrite(KVGrpc.KVBlockingStub kv, TxnRequest txn) {
+        try {
+            return Optional.of(kv.withDeadlineAfter(1, TimeUnit.MINUTES).txn(txn));
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+                throw failed;
+            }
+            BenchOutput.progress("repeating a write: " + failed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Adds small puts, so that the members take snapshots and compact their logs. */
+    public void pad(long puts) throws InterruptedException {
+        ClosedLoopLoad load = new ClosedLoopLoad(cluster);
+        for (long done = 0; done < puts; ) {
+            done += load.run(ClosedLoopLoad.OperationKind.PUT, CLIENTS, false, 1).operations();
+        }
+    }
+
+    /** Reads random ones of the first {@code keys} from a member; throws if a value is wrong. */
+    public void verifySample(int member, long keys) {
+        cluster.awaitServing(member);
+        Random random = new Random(member);
+        ManagedChannel channel = cluster.connect(member);
+        try {
+            for (int i = 0; i < SAMPLE_KEYS; i++) {
+                long number = random.nextLong(keys);
+                RangeResponse found =
+                        KVGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                                .range(
+                                        RangeRequest.newBuilder()
+                                                .setKey(key(number))
+                                                .setSerializable(true)
+                                                .build());
+                if (found.getKvsCount() != 1 || !found.getKvs(0).getValue().equals(value(number))) {
+                    throw new IllegalStateException(
+                            "%s%d has a wrong value for %s"
+                                    .formatted(
+                                            cluster.product.label,
+                                            member,
+                                            key(number).toStringUtf8()));
+                }
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    public static ByteString key(long number) {
+        return ByteString.copyFromUtf8("fill-" + HexFormat.of().toHexDigits(number * SCATTER));
+    }
+
+    private ByteString value(long number) {
+        byte[] value = new byte[valueBytes];
+        new SplittableRandom(number).split().nextBytes(value);
+        return ByteString.copyFrom(value);
+    }
+
+    private TxnRequest transaction(long first, long end) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (long number = first; number < end; number++) {
+            txn.addSuccess(
+                    RequestOp.newBuilder()
+                            .setRequestPut(
+                                    PutRequest.newBuilder()
+                                            .setKey(key(number))
+                                            .setValue(value(number))));
+        }
+        return txn.build();
+    }
+}

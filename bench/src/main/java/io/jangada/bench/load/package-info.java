@@ -1,0 +1,5 @@
+/** The load generators. */
+@NullMarked
+package io.jangada.bench.load;
+
+import org.jspecify.annotations.NullMarked;

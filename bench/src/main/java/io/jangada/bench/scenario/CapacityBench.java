@@ -1,0 +1,162 @@
+package io.jangada.bench.scenario;
+
+import io.grpc.ManagedChannel;
+import io.jangada.api.etcdserverpb.HashKVRequest;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCounters;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.report.BenchOutput;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.concurrent.TimeUnit;
+
+/** Takes one member with a large store through a restart, a backup and a restore. */
+public final class CapacityBench {
+
+    private static final long STEP_TIMEOUT_HOURS = 2;
+
+    /**
+     * The cost of one step.
+     *
+     * @param peakBytes the peak resident memory of the member since its start, or of the tool
+     * @param diskBytes the size of the data directory or the backup after the step
+     */
+    public record Step(String name, double seconds, long peakBytes, long diskBytes) {
+        @Override
+        public String toString() {
+            return "%-26s %8s s %6d MiB resident %7d MiB on disk"
+                    .formatted(
+                            name,
+                            BenchOutput.formatNumber("%.1f", seconds),
+                            peakBytes >> 20,
+                            diskBytes >> 20);
+        }
+    }
+
+    private final ProcessCluster cluster;
+    private final Path directory;
+    private final List<Step> steps = new ArrayList<>();
+    private long stepStartNanos = System.nanoTime();
+
+    private CapacityBench(ProcessCluster cluster, Path directory) {
+        this.cluster = cluster;
+        this.directory = directory;
+    }
+
+    /** Returns the steps, or throws if the restored store differs from the original. */
+    public static List<Step> run(Path directory, long keys, int valueBytes)
+            throws IOException, InterruptedException {
+        try (ProcessCluster cluster = ProcessCluster.startSingle(directory)) {
+            var bench = new CapacityBench(cluster, directory);
+            var filler = new StoreFiller(cluster, valueBytes);
+            filler.fillKeys(keys);
+            bench.endMemberStep("write");
+            bench.restart();
+            int original = bench.hash();
+            bench.backUpAndRestore();
+            int restored = bench.hash();
+            if (restored != original) {
+                throw new IllegalStateException(
+                        "the store had the hash %08x, but %08x after the restore"
+                                .formatted(original, restored));
+            }
+            filler.verifySample(0, keys);
+            return bench.steps;
+        }
+    }
+
+    private void restart() throws IOException {
+        cluster.kill(0);
+        stepStartNanos = System.nanoTime();
+        cluster.restart(0);
+        cluster.awaitServing(0);
+        endMemberStep("restart after SIGKILL");
+    }
+
+    private int hash() throws IOException {
+        ManagedChannel channel = cluster.control();
+        int hash =
+                MaintenanceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(STEP_TIMEOUT_HOURS, TimeUnit.HOURS)
+                        .hashKV(HashKVRequest.getDefaultInstance())
+                        .getHash();
+        endMemberStep("hash all keys");
+        return hash;
+    }
+
+    private void backUpAndRestore() throws IOException, InterruptedException {
+        Path backup = directory.resolve("backup.db");
+        long _ = runSnapshotCommand("save", backup, List.of("--endpoints=" + cluster.clientUrl(0)));
+        endStep("back up", cluster.residentBytesMax(), Files.size(backup));
+        cluster.terminate(0);
+        cluster.deleteData(0);
+
+        stepStartNanos = System.nanoTime();
+        long toolPeakBytes = runSnapshotCommand("restore", backup, cluster.restoreFlags(0));
+        endStep("restore", toolPeakBytes, cluster.diskBytes(0));
+        Files.delete(backup);
+
+        stepStartNanos = System.nanoTime();
+        cluster.restart(0);
+        cluster.awaitServing(0);
+        endMemberStep("first start");
+    }
+
+    /** Runs {@code jangada snapshot} and returns the last peak of its memory that was seen. */
+    private long runSnapshotCommand(String action, Path backup, List<String> flags)
+            throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(ProcessCluster.launcher(), "snapshot", action, backup.toString()));
+        command.addAll(flags);
+        Path log = directory.resolve(action + ".log");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        ProcessCluster.useCurrentBuild(builder);
+        Process tool = builder.start();
+        try {
+            long peakBytes = awaitExit(tool);
+            if (tool.exitValue() != 0) {
+                throw new IOException("snapshot " + action + " failed; see " + log);
+            }
+            return peakBytes;
+        } finally {
+            tool.destroyForcibly();
+        }
+    }
+
+    private static long awaitExit(Process tool) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.HOURS.toNanos(STEP_TIMEOUT_HOURS);
+        long peakBytes = 0;
+        while (!tool.waitFor(100, TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("a tool ran for over " + STEP_TIMEOUT_HOURS + " hours");
+            }
+            try {
+                peakBytes = ProcessCounters.counter(tool, "status", "VmHWM") << 10;
+            } catch (UncheckedIOException | NoSuchElementException exiting) {
+                // A process releases its memory before it can be waited for.
+            }
+        }
+        return peakBytes;
+    }
+
+    private void endMemberStep(String name) throws IOException {
+        endStep(name, cluster.residentBytesMax(), cluster.diskBytes(0));
+    }
+
+    private void endStep(String name, long peakBytes, long diskBytes) {
+        long now = System.nanoTime();
+        Step step = new Step(name, (now - stepStartNanos) / 1e9, peakBytes, diskBytes);
+        BenchOutput.progress(step.toString());
+        steps.add(step);
+        stepStartNanos = now;
+    }
+}

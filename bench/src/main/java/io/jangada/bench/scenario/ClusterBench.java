@@ -1,0 +1,194 @@
+package io.jangada.bench.scenario;
+
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.LoadMeasurement;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Compares throughput and latency of three Jangada members and three etcd members. Each workload is
+ * measured in the order A B B A, so that drift affects both alike.
+ */
+public final class ClusterBench {
+    /** One workload, which is one row of the result table. */
+    public record BenchWorkload(OperationKind kind, int clients, boolean leaderOnly) {
+        /**
+         * Returns whether this workload runs code that the warm-up with puts and gets leaves cold.
+         */
+        boolean needsOwnWarmUp() {
+            return kind == OperationKind.RENEW || kind == OperationKind.WATCH;
+        }
+
+        String label() {
+            return "%s, %d client%s on %s"
+                    .formatted(
+                            kind.label,
+                            clients,
+                            clients == 1 ? "" : "s",
+                            leaderOnly
+                                    ? "the leader"
+                                    : clients == 1 ? "a follower" : "all members");
+        }
+    }
+
+    /** The measurements of both products for one workload. */
+    public record WorkloadResult(
+            BenchWorkload row, List<LoadMeasurement> ours, List<LoadMeasurement> theirs) {}
+
+    private static final double ETCD_WARM_UP_MAX_SECONDS = 30;
+
+    private static final List<BenchWorkload> ROWS =
+            List.of(
+                    new BenchWorkload(OperationKind.PUT, 1, false),
+                    new BenchWorkload(OperationKind.PUT, 1, true),
+                    new BenchWorkload(OperationKind.PUT, 100, false),
+                    new BenchWorkload(OperationKind.PUT, 100, true),
+                    new BenchWorkload(OperationKind.PUT, 1000, false),
+                    new BenchWorkload(OperationKind.PUT, 1000, true),
+                    new BenchWorkload(OperationKind.GET, 1, false),
+                    new BenchWorkload(OperationKind.GET, 100, false),
+                    new BenchWorkload(OperationKind.GET, 100, true),
+                    new BenchWorkload(OperationKind.GET, 1000, false),
+                    new BenchWorkload(OperationKind.RENEW, 1000, false),
+                    // The baseline: the cost of the puts that the watchers receive.
+                    new BenchWorkload(OperationKind.WATCH, 1, false),
+                    new BenchWorkload(OperationKind.WATCH, 1000, false),
+                    new BenchWorkload(OperationKind.WATCH, 10_000, false));
+
+    /** Returns the workloads whose label contains all of {@code words}; throws if there is none. */
+    public static List<BenchWorkload> rows(List<String> words) {
+        List<BenchWorkload> rows =
+                ROWS.stream()
+                        .filter(row -> List.of(row.label().split("[ ,]+", -1)).containsAll(words))
+                        .toList();
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "no row has all of the words %s; the rows are:\n%s"
+                            .formatted(
+                                    String.join(",", words),
+                                    ROWS.stream()
+                                            .map(row -> "  " + row.label())
+                                            .collect(Collectors.joining("\n"))));
+        }
+        return rows;
+    }
+
+    private final double seconds;
+    private final double warmUpSeconds;
+    private final int keyCount;
+
+    public ClusterBench(double seconds, double warmUpSeconds) {
+        this(seconds, warmUpSeconds, ClosedLoopLoad.KEYS);
+    }
+
+    public ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
+        if (!(seconds > 0)) {
+            throw new IllegalArgumentException("--seconds must be positive, was " + seconds);
+        }
+        this.seconds = seconds;
+        this.warmUpSeconds = warmUpSeconds;
+        this.keyCount = keyCount;
+    }
+
+    public List<WorkloadResult> run(
+            Path directory, List<BenchWorkload> rows, ProcessCluster.ServerProduct peer)
+            throws IOException, InterruptedException {
+        BenchOutput.progress("starting three members of each product in " + directory);
+        try (ProcessCluster ours =
+                        ProcessCluster.start(ProcessCluster.ServerProduct.JANGADA, directory);
+                ProcessCluster theirs = ProcessCluster.start(peer, directory)) {
+            ClosedLoopLoad a = new ClosedLoopLoad(ours, keyCount);
+            ClosedLoopLoad b = new ClosedLoopLoad(theirs, keyCount);
+            boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);
+            if (keys) {
+                warmUp(a, ProcessCluster.ServerProduct.JANGADA);
+                warmUp(b, peer);
+            }
+            List<WorkloadResult> results = new ArrayList<>();
+            for (BenchWorkload row : rows) {
+                results.add(measure(row, a, b, peer));
+            }
+            if (keys) {
+                BenchOutput.progress("verifying the acknowledged writes");
+                BenchOutput.progress(
+                        "verified "
+                                + a.verify()
+                                + " keys of jangada and "
+                                + b.verify()
+                                + " of "
+                                + peer.label);
+            }
+            return results;
+        }
+    }
+
+    /**
+     * Returns the warm-up time in seconds. The JIT can need minutes on a slow machine; etcd is
+     * compiled ahead of time.
+     */
+    double warmUpSecondsFor(ProcessCluster.ServerProduct product) {
+        return product == ProcessCluster.ServerProduct.ETCD
+                ? Math.min(warmUpSeconds, ETCD_WARM_UP_MAX_SECONDS)
+                : warmUpSeconds;
+    }
+
+    private void warmUp(ClosedLoopLoad load, ProcessCluster.ServerProduct product)
+            throws InterruptedException {
+        BenchOutput.progress("warming up " + product.label);
+        load.run(OperationKind.PUT, 100, false, warmUpSecondsFor(product) * 2 / 3);
+        load.run(OperationKind.GET, 100, false, warmUpSecondsFor(product) / 3);
+        load.compact();
+    }
+
+    /**
+     * Warms up with runs like the measured ones, so that their setup and teardown get compiled too.
+     */
+    private void warmUp(
+            BenchWorkload row, ClosedLoopLoad load, ProcessCluster.ServerProduct product)
+            throws InterruptedException {
+        for (double left = warmUpSecondsFor(product); left > 0; left -= seconds) {
+            LoadMeasurement run = runOnce(row, load);
+            BenchOutput.progress(
+                    "warming up %s, %.0f s left: p99 %d us, %.2f us of CPU per operation"
+                            .formatted(
+                                    product.label,
+                                    Math.max(0, left - seconds),
+                                    run.p99Micros(),
+                                    run.cpuMicrosPerOperation()));
+        }
+    }
+
+    private LoadMeasurement runOnce(BenchWorkload row, ClosedLoopLoad load)
+            throws InterruptedException {
+        LoadMeasurement measured = load.run(row.kind(), row.clients(), row.leaderOnly(), seconds);
+        if (row.kind() == OperationKind.PUT || row.kind() == OperationKind.WATCH) {
+            load.compact();
+        }
+        return measured;
+    }
+
+    private WorkloadResult measure(
+            BenchWorkload row,
+            ClosedLoopLoad a,
+            ClosedLoopLoad b,
+            ProcessCluster.ServerProduct peer)
+            throws InterruptedException {
+        WorkloadResult result = new WorkloadResult(row, new ArrayList<>(), new ArrayList<>());
+        BenchOutput.progress(row.label());
+        if (row.needsOwnWarmUp()) {
+            warmUp(row, a, ProcessCluster.ServerProduct.JANGADA);
+            warmUp(row, b, peer);
+        }
+        for (ClosedLoopLoad load : List.of(a, b, b, a)) {
+            (load == a ? result.ours() : result.theirs()).add(runOnce(row, load));
+        }
+        return result;
+    }
+}

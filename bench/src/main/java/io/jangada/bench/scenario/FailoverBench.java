@@ -1,0 +1,169 @@
+package io.jangada.bench.scenario;
+
+import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.load.RetryingWriters;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.PairedMeasurements;
+import io.jangada.bench.report.PauseTarget;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Measures the longest pause in acknowledged writes when the leader is killed, and when it rejoins.
+ */
+public final class FailoverBench {
+    /** The time that the target allows, beyond a split vote, for clients to find the new leader. */
+    private static final int TARGET_SLACK_MILLIS = 1400;
+
+    private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int WRITES_PER_PHASE = 500;
+
+    private final int rounds;
+    private final int clients;
+    private final double warmUpSeconds;
+    private final int electionMillis;
+
+    public FailoverBench(int rounds, int clients, double warmUpSeconds, int electionMillis) {
+        this.electionMillis = electionMillis;
+        this.rounds = rounds;
+        this.clients = clients;
+        this.warmUpSeconds = warmUpSeconds;
+    }
+
+    /**
+     * The pauses of one round, in milliseconds.
+     *
+     * @param killed longest gap between acknowledgements from just before the kill until puts
+     *     succeed again
+     * @param elected time from the kill until another member reports that it is the leader
+     * @param rejoined longest gap from then until the killed member has rejoined and caught up
+     */
+    public record FailoverPauses(double killed, double elected, double rejoined) {}
+
+    /** All rounds of both products. */
+    public record FailoverResult(
+            List<FailoverPauses> ours, List<FailoverPauses> theirs, int electionMillis) {
+        private static final String LINE = "%-22s %-8s %6s %10s %8s %8s %20s%n";
+
+        public String table() {
+            return "longest time without an acknowledgement%n".formatted()
+                    + LINE.formatted(
+                            "", "", "rounds", "median ms", "p90 ms", "max ms", "median in timeouts")
+                    + line("leader killed", "jangada", ours, FailoverPauses::killed)
+                    + line("", "etcd", theirs, FailoverPauses::killed)
+                    + line("until a new leader", "jangada", ours, FailoverPauses::elected)
+                    + line("", "etcd", theirs, FailoverPauses::elected)
+                    + line("old leader rejoins", "jangada", ours, FailoverPauses::rejoined)
+                    + line("", "etcd", theirs, FailoverPauses::rejoined);
+        }
+
+        /** Two elections take at most four election timeouts. */
+        public String target() {
+            return PauseTarget.line(
+                    "SIGKILL",
+                    ours.stream().mapToDouble(FailoverPauses::killed).toArray(),
+                    theirs.stream().mapToDouble(FailoverPauses::killed).toArray(),
+                    4 * electionMillis + TARGET_SLACK_MILLIS);
+        }
+
+        private String line(
+                String label,
+                String product,
+                List<FailoverPauses> gaps,
+                ToDoubleFunction<FailoverPauses> which) {
+            double[] all = gaps.stream().mapToDouble(which).toArray();
+            return LINE.formatted(
+                    label,
+                    product,
+                    all.length,
+                    BenchOutput.formatNumber("%.0f", PairedMeasurements.median(all)),
+                    BenchOutput.formatNumber("%.0f", PairedMeasurements.percentile(90, all)),
+                    BenchOutput.formatNumber("%.0f", PairedMeasurements.percentile(100, all)),
+                    BenchOutput.formatNumber(
+                            "%.2f", PairedMeasurements.median(all) / electionMillis));
+        }
+    }
+
+    public FailoverResult run(Path directory) throws IOException, InterruptedException {
+        List<String> flags =
+                List.of(
+                        "--election-timeout",
+                        "" + electionMillis,
+                        "--heartbeat-interval",
+                        "" + electionMillis / 10);
+        BenchOutput.progress("starting three members of each product in " + directory);
+        try (ProcessCluster ours =
+                        ProcessCluster.start(
+                                ProcessCluster.ServerProduct.JANGADA, directory, flags);
+                ProcessCluster theirs =
+                        ProcessCluster.start(ProcessCluster.ServerProduct.ETCD, directory, flags)) {
+            return run(ours, theirs);
+        }
+    }
+
+    /** Measures running clusters, which must have this benchmark's election timeout. */
+    public FailoverResult run(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        try (RetryingWriters a = new RetryingWriters(ours, clients);
+                RetryingWriters b = new RetryingWriters(theirs, clients)) {
+            for (RetryingWriters each : List.of(a, b)) {
+                BenchOutput.progress("warming up " + each.cluster().product.label);
+                each.start();
+                LockSupport.parkNanos((long) (warmUpSeconds * 1e9));
+                each.stop();
+            }
+            FailoverResult result =
+                    new FailoverResult(new ArrayList<>(), new ArrayList<>(), electionMillis);
+            for (int round = 0; round < rounds; round++) {
+                for (RetryingWriters each : round % 2 == 0 ? List.of(a, b) : List.of(b, a)) {
+                    FailoverPauses seen = measure(each);
+                    String product = each.cluster().product.label;
+                    BenchOutput.progress(
+                            "%s, kill %d: pause %.0f ms, new leader after %.0f ms, pause on rejoin %.0f ms"
+                                    .formatted(
+                                            product,
+                                            round + 1,
+                                            seen.killed(),
+                                            seen.elected(),
+                                            seen.rejoined()));
+                    (each == a ? result.ours : result.theirs).add(seen);
+                }
+            }
+            BenchOutput.progress("verifying the acknowledged writes");
+            BenchOutput.progress(
+                    "verified " + a.verify() + " puts of jangada and " + b.verify() + " of etcd");
+            return result;
+        }
+    }
+
+    private static FailoverPauses measure(RetryingWriters writers)
+            throws IOException, InterruptedException {
+        ProcessCluster cluster = writers.cluster();
+        writers.start();
+        writers.awaitMore(WRITES_PER_PHASE);
+        LockSupport.parkNanos(STEADY_NANOS);
+        int leader = cluster.leader();
+        double _ = writers.pauses().takeLongestMillis();
+        long startNanos = System.nanoTime();
+        cluster.kill(leader);
+        int _ = Polling.until(cluster.product.label + " elected no leader", cluster::findLeader);
+        double elected =
+                (double) (System.nanoTime() - startNanos) / TimeUnit.MILLISECONDS.toNanos(1);
+        writers.awaitMore(WRITES_PER_PHASE);
+        double killed = writers.pauses().takeLongestMillis();
+        cluster.restart(leader);
+        cluster.awaitServing(leader);
+        writers.reconnect();
+        writers.awaitMore(WRITES_PER_PHASE);
+        double rejoined = writers.pauses().takeLongestMillis();
+        writers.stop();
+        return new FailoverPauses(killed, elected, rejoined);
+    }
+}

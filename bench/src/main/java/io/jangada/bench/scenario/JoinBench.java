@@ -1,0 +1,149 @@
+package io.jangada.bench.scenario;
+
+import com.google.protobuf.ByteString;
+
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.load.RetryingWriters;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.report.BenchOutput;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Measures how long an empty fourth member takes to catch up and become a voter, under a light
+ * load.
+ */
+public final class JoinBench {
+    private static final int CLIENTS = 2;
+    private static final long BASELINE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /**
+     * A real cluster has been running for a while when a member joins, so the JIT gets time to
+     * finish.
+     */
+    private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private static final ByteString LAST = ByteString.copyFromUtf8("written last");
+
+    private final int mebibytes;
+
+    public JoinBench(int mebibytes) {
+        this.mebibytes = mebibytes;
+    }
+
+    /**
+     * The result for one product.
+     *
+     * @param syncedSeconds time from process start until the new member has the last key written
+     *     before
+     * @param votingSeconds time from process start until it is promoted
+     * @param readBytes bytes that the process read from any source, including its own files
+     * @param writtenBytes bytes that it wrote to any destination. The kernel's count of disk writes
+     *     is not used, because it counts a whole folio (1 MiB of a segment) for each small write.
+     * @param diskBytes total size of its files
+     * @param beforeMillis p99 latency of puts in the seconds before the join
+     * @param duringMillis p99 latency of puts during the join
+     */
+    public record JoinResult(
+            String product,
+            double syncedSeconds,
+            double votingSeconds,
+            long readBytes,
+            long writtenBytes,
+            long diskBytes,
+            double beforeMillis,
+            double duringMillis) {
+        private static final String LINE = "%-8s %9s %9s %9s %12s %9s %14s %14s%n";
+
+        public static String header() {
+            return LINE.formatted(
+                    "",
+                    "synced, s",
+                    "voter, s",
+                    "read, MiB",
+                    "written, MiB",
+                    "disk, MiB",
+                    "p99 before, ms",
+                    "p99 during, ms");
+        }
+
+        public String line() {
+            return LINE.formatted(
+                    product,
+                    BenchOutput.formatNumber("%.2f", syncedSeconds),
+                    BenchOutput.formatNumber("%.2f", votingSeconds),
+                    readBytes >> 20,
+                    writtenBytes >> 20,
+                    diskBytes >> 20,
+                    BenchOutput.formatNumber("%.1f", beforeMillis),
+                    BenchOutput.formatNumber("%.1f", duringMillis));
+        }
+    }
+
+    public JoinResult run(ProcessCluster.ServerProduct product, Path directory)
+            throws IOException, InterruptedException {
+        BenchOutput.progress("starting three members of " + product.label + " in " + directory);
+        try (ProcessCluster cluster =
+                        ProcessCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS);
+                RetryingWriters writers = new RetryingWriters(cluster, CLIENTS)) {
+            BenchOutput.progress("writing " + mebibytes + " MiB");
+            StoreFiller filler = new StoreFiller(cluster);
+            filler.fill((long) mebibytes << 20);
+            filler.pad(RestartBench.PADDING_PUTS);
+            cluster.awaitSnapshots();
+            // Return to the default settings: a large snapshot every few puts is not a realistic
+            // load.
+            cluster.restartWith(List.of());
+            writers.reconnect();
+            writers.start();
+            long id = cluster.addLearner();
+            BenchOutput.progress(
+                    "warming up for " + TimeUnit.NANOSECONDS.toSeconds(WARM_UP_NANOS) + " s");
+            LockSupport.parkNanos(WARM_UP_NANOS);
+            double _ = writers.takeP99Millis();
+            LockSupport.parkNanos(BASELINE_NANOS);
+            BenchOutput.progress("starting the fourth member");
+            JoinResult joined = join(cluster, id, writers);
+            writers.stop();
+            BenchOutput.progress("verifying the acknowledged writes");
+            BenchOutput.progress("verified " + writers.verify() + " puts");
+            return joined;
+        }
+    }
+
+    private static JoinResult join(ProcessCluster cluster, long id, RetryingWriters writers)
+            throws IOException {
+        var _ =
+                KVGrpc.newBlockingStub(cluster.control())
+                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .put(PutRequest.newBuilder().setKey(LAST).build());
+        double before = writers.takeP99Millis();
+        long startNanos = System.nanoTime();
+        int learner = cluster.startLearner();
+        cluster.awaitKey(learner, LAST);
+        double reads = secondsSince(startNanos);
+        cluster.promote(id);
+        double votes = secondsSince(startNanos);
+        double during = writers.takeP99Millis();
+        cluster.awaitServing(learner);
+        return new JoinResult(
+                cluster.product.label,
+                reads,
+                votes,
+                cluster.ioCounter(learner, "rchar"),
+                cluster.ioCounter(learner, "wchar"),
+                cluster.diskBytes(learner),
+                before,
+                during);
+    }
+
+    private static double secondsSince(long since) {
+        return (double) (System.nanoTime() - since) / TimeUnit.SECONDS.toNanos(1);
+    }
+}

@@ -1,0 +1,117 @@
+package io.jangada.bench.scenario;
+
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.PairedMeasurements;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/** Measures what a store of a given size costs one product: memory, disk, restart and join. */
+public final class LargeStoreBench {
+
+    private final int times;
+
+    public LargeStoreBench(int times) {
+        this.times = times;
+    }
+
+    /**
+     * The result for one product and size. Sizes are those of the largest member, and restarts are
+     * medians.
+     *
+     * @param residentBytes the resident memory after the writes
+     * @param restartedBytes the resident memory after the restarts
+     * @param anonymousBytes the latter without mapped files, which the kernel can evict
+     */
+    public record StoreCost(
+            long residentBytes,
+            long restartedBytes,
+            long anonymousBytes,
+            long diskBytes,
+            double memberRestartSeconds,
+            double clusterRestartSeconds,
+            double joinSeconds) {}
+
+    public StoreCost run(ServerProduct product, long keys, Path directory)
+            throws IOException, InterruptedException {
+        BenchOutput.progress("starting three members of " + product.label + " in " + directory);
+        try (ProcessCluster cluster =
+                ProcessCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS)) {
+            StoreFiller filler = new StoreFiller(cluster);
+            BenchOutput.progress("writing " + keys + " keys");
+            long startNanos = System.nanoTime();
+            filler.fillKeys(keys);
+            BenchOutput.progress("written in %.0f s".formatted(secondsSince(startNanos)));
+            filler.pad(RestartBench.PADDING_PUTS);
+            cluster.awaitSnapshots();
+            long disk = 0;
+            for (int member = 0; member < cluster.size(); member++) {
+                filler.verifySample(member, keys);
+                disk = Math.max(disk, cluster.diskBytes(member));
+            }
+            long resident = cluster.statusBytesMax("VmRSS");
+            double[] member = new double[times];
+            double[] all = new double[times];
+            for (int i = 0; i < times; i++) {
+                member[i] = restart(cluster, (cluster.leader() + 1) % cluster.size());
+                all[i] = restart(cluster, 0, 1, 2);
+            }
+            for (int i = 0; i < cluster.size(); i++) {
+                filler.verifySample(i, keys);
+            }
+            long restarted = cluster.statusBytesMax("VmRSS");
+            long anonymous = cluster.statusBytesMax("RssAnon");
+            double join = join(cluster, filler, keys);
+            StoreCost cost =
+                    new StoreCost(
+                            resident,
+                            restarted,
+                            anonymous,
+                            disk,
+                            PairedMeasurements.median(member),
+                            PairedMeasurements.median(all),
+                            join);
+            BenchOutput.progress(product.label + ": " + cost);
+            return cost;
+        }
+    }
+
+    /** Kills the members, and returns the seconds until each has served a linearizable read. */
+    private static double restart(ProcessCluster cluster, int... members) throws IOException {
+        for (int member : members) {
+            cluster.kill(member);
+        }
+        long startNanos = System.nanoTime();
+        for (int member : members) {
+            cluster.restart(member);
+        }
+        for (int member : members) {
+            cluster.awaitServing(member);
+        }
+        double seconds = secondsSince(startNanos);
+        BenchOutput.progress("restart of %d: %.2f s".formatted(members.length, seconds));
+        return seconds;
+    }
+
+    /** Returns the seconds until a new member votes and has served a linearizable read. */
+    private static double join(ProcessCluster cluster, StoreFiller filler, long keys)
+            throws IOException {
+        long id = cluster.addLearner();
+        long startNanos = System.nanoTime();
+        int learner = cluster.startLearner();
+        cluster.awaitKey(learner, StoreFiller.key(keys - 1));
+        cluster.promote(id);
+        cluster.awaitServing(learner);
+        double seconds = secondsSince(startNanos);
+        filler.verifySample(learner, keys);
+        return seconds;
+    }
+
+    private static double secondsSince(long startNanos) {
+        return (double) (System.nanoTime() - startNanos) / TimeUnit.SECONDS.toNanos(1);
+    }
+}

@@ -1,0 +1,101 @@
+package io.jangada.bench.scenario;
+
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.PairedMeasurements;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how long a killed follower takes to serve again, with a long log and with a snapshot.
+ */
+public final class RestartBench {
+    static final List<String> FREQUENT_SNAPSHOTS = List.of("--snapshot-count", "1000");
+
+    /** More than the 5,000 entries that members keep after a snapshot. */
+    static final int PADDING_PUTS = 8000;
+
+    private final int mebibytes;
+    private final int times;
+
+    public RestartBench(int mebibytes, int times) {
+        this.mebibytes = mebibytes;
+        this.times = times;
+    }
+
+    /**
+     * The results of one product with one state on disk.
+     *
+     * @param seconds for each restart, the time from process start to the first linearizable read
+     * @param diskBytes total size of the member's files
+     */
+    public record RestartResult(
+            String state, String product, List<Double> seconds, long diskBytes) {
+        private static final String LINE = "%-18s %-8s %6s %9s %8s %8s %9s%n";
+
+        public static String header() {
+            return LINE.formatted("", "", "runs", "median s", "min s", "max s", "disk MiB");
+        }
+
+        public RestartResult {
+            seconds = List.copyOf(seconds);
+        }
+
+        public String line() {
+            double[] each = seconds.stream().mapToDouble(one -> one).toArray();
+            return LINE.formatted(
+                    state,
+                    product,
+                    each.length,
+                    BenchOutput.formatNumber("%.2f", PairedMeasurements.median(each)),
+                    BenchOutput.formatNumber("%.2f", PairedMeasurements.percentile(0, each)),
+                    BenchOutput.formatNumber("%.2f", PairedMeasurements.percentile(100, each)),
+                    diskBytes >> 20);
+        }
+    }
+
+    public List<RestartResult> run(ProcessCluster.ServerProduct product, Path directory)
+            throws IOException, InterruptedException {
+        BenchOutput.progress("starting three members of " + product.label + " in " + directory);
+        try (ProcessCluster cluster = ProcessCluster.start(product, directory, logOnly(product))) {
+            List<RestartResult> rows = new ArrayList<>();
+            BenchOutput.progress("writing " + mebibytes + " MiB");
+            new StoreFiller(cluster).fill((long) mebibytes << 20);
+            rows.add(measure("a long log", cluster));
+            BenchOutput.progress("writing snapshots");
+            cluster.restartWith(FREQUENT_SNAPSHOTS);
+            new StoreFiller(cluster).pad(PADDING_PUTS);
+            cluster.awaitSnapshots();
+            rows.add(measure("a short log", cluster));
+            return rows;
+        }
+    }
+
+    /** Flags that prevent snapshots. etcd still keeps its backend up to date alongside the log. */
+    private static List<String> logOnly(ProcessCluster.ServerProduct product) {
+        return product == ProcessCluster.ServerProduct.ETCD
+                ? List.of("--snapshot-count", "1000000000")
+                : List.of("--snapshot-bytes", Long.toString(Long.MAX_VALUE));
+    }
+
+    private RestartResult measure(String state, ProcessCluster cluster) throws IOException {
+        int follower = (cluster.leader() + 1) % cluster.size();
+        List<Double> seconds = new ArrayList<>();
+        for (int i = 0; i < times; i++) {
+            cluster.kill(follower);
+            long startNanos = System.nanoTime();
+            cluster.restart(follower);
+            cluster.awaitServing(follower);
+            double took = (double) (System.nanoTime() - startNanos) / TimeUnit.SECONDS.toNanos(1);
+            seconds.add(took);
+            BenchOutput.progress("%s, %s: %.2f s".formatted(cluster.product.label, state, took));
+        }
+        return new RestartResult(
+                state, cluster.product.label, seconds, cluster.diskBytes(follower));
+    }
+}

@@ -1,0 +1,382 @@
+package io.jangada.bench.targets;
+
+import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.GET;
+import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
+
+import io.jangada.bench.cluster.BenchCertificates;
+import io.jangada.bench.cluster.ExternalCommands;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.ProcessCounters;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.library.LibraryBench;
+import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
+import io.jangada.bench.load.KubernetesLoad;
+import io.jangada.bench.load.WatchLoad;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.LoadMeasurement;
+import io.jangada.bench.report.Paired;
+import io.jangada.bench.scenario.FailoverBench;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the rows of {@code bench targets}. Most share one cluster of each product and one warm-up:
+ * first the rows that need new members, then those that need warm ones, then those that stop them.
+ */
+public final class TargetsBench {
+    private static final Set<TargetRow> ROWS_WITH_KEYS =
+            EnumSet.range(TargetRow.START, TargetRow.FAILOVER);
+    private static final Set<TargetRow> SHARED_ROWS = EnumSet.range(TargetRow.START, TargetRow.CLI);
+
+    /** etcd is compiled ahead of time; it only has to grow its heap and its file. */
+    private static final double ETCD_WARM_UP_MAX_SECONDS = 5;
+
+    private static final int DEFAULT_ELECTION_MILLIS = 1000;
+    private static final int FAILOVER_CLIENTS = 6;
+    private static final int WATCHERS = 1000;
+    private static final int CLI_RUNS = 5;
+    private static final int LARGE_KEYS = 1000;
+    private static final int LARGE_VALUE_BYTES = 64 << 10;
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private interface RowBody {
+        List<Figure> measure() throws IOException, InterruptedException;
+    }
+
+    private interface ClusterPairBody {
+        void run(ProcessCluster ours, ProcessCluster theirs)
+                throws IOException, InterruptedException;
+    }
+
+    private record Restart(double readyCpuSeconds, LoadMeasurement load) {}
+
+    private final Set<TargetRow> rows;
+    private final TargetLengths lengths;
+    private final TargetResults results;
+    private final Path directory;
+    private final List<String> failures = new ArrayList<>();
+    private final long startNanos = System.nanoTime();
+    private boolean lacksAotCache;
+
+    public TargetsBench(
+            Set<TargetRow> rows, TargetLengths lengths, TargetResults results, Path directory) {
+        this.rows = rows;
+        this.lengths = lengths;
+        this.results = results;
+        this.directory = directory;
+    }
+
+    /**
+     * Runs the rows and returns the failures. After a failure, it goes on with the next cluster.
+     */
+    public List<String> run() throws InterruptedException {
+        if (!Collections.disjoint(rows, SHARED_ROWS)) {
+            attempt("shared", () -> withClusters("shared", 3, null, this::runSharedRows));
+        }
+        attempt("library", () -> row(TargetRow.LIBRARY, this::library));
+        if (rows.contains(TargetRow.KUBERNETES)) {
+            attempt(
+                    "kubernetes",
+                    () ->
+                            withClusters(
+                                    "kubernetes",
+                                    3,
+                                    BenchCertificates.create(directory.resolve("certificates")),
+                                    this::kubernetes));
+        }
+        if (rows.contains(TargetRow.FIVE_MEMBERS)) {
+            attempt("five-members", () -> withClusters("five-members", 5, null, this::fiveMembers));
+        }
+        if (rows.contains(TargetRow.LARGE_VALUES)) {
+            attempt("large-values", () -> withClusters("large-values", 3, null, this::largeValues));
+        }
+        progress("finished");
+        return failures;
+    }
+
+    /** Returns whether a Jangada member ran without the AOT cache that an installed one has. */
+    public boolean lacksAotCache() {
+        return lacksAotCache;
+    }
+
+    private void attempt(String name, Step step) throws InterruptedException {
+        try {
+            step.run();
+        } catch (IOException | RuntimeException failed) {
+            failures.add(name + " failed: " + failed.getMessage());
+            progress(failures.getLast());
+        }
+    }
+
+    private void withClusters(
+            String name,
+            int members,
+            @Nullable BenchCertificates certificates,
+            ClusterPairBody body)
+            throws IOException, InterruptedException {
+        Path data = Files.createDirectory(directory.resolve(name));
+        progress("starting " + members + " members of each product in " + data);
+        try (ProcessCluster ours =
+                        ProcessCluster.start(ServerProduct.JANGADA, data, members, certificates);
+                ProcessCluster theirs =
+                        ProcessCluster.start(ServerProduct.ETCD, data, members, certificates)) {
+            if (!ours.hasAotCache()) {
+                lacksAotCache = true;
+                progress("the members have no AOT cache");
+            }
+            body.run(ours, theirs);
+        }
+        RunDirectory.delete(data);
+    }
+
+    private void row(TargetRow row, RowBody body) throws IOException, InterruptedException {
+        if (rows.contains(row)) {
+            progress(row.label);
+            List<Figure> figures = body.measure();
+            results.put(row, figures);
+            TargetTable.markdown(figures).lines().skip(2).forEach(BenchOutput::progress);
+        }
+    }
+
+    private void progress(String message) {
+        BenchOutput.progress(
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s: " + message);
+    }
+
+    private void runSharedRows(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        row(TargetRow.IDLE, () -> idle(ours, theirs));
+        row(
+                TargetRow.CLI,
+                () ->
+                        TargetFigures.cli(
+                                Paired.of(
+                                        getCpuSeconds(ProcessCluster.launcher(), ours),
+                                        getCpuSeconds("etcdctl", theirs))));
+        if (Collections.disjoint(rows, ROWS_WITH_KEYS)) {
+            return;
+        }
+        // etcd goes first, which also warms the load generator for Jangada's warm-up.
+        ClosedLoopLoad b = fillAndWarmUp(theirs);
+        ClosedLoopLoad a = fillAndWarmUp(ours);
+        row(
+                TargetRow.PUT_1,
+                () ->
+                        TargetFigures.oneClient(
+                                PUT, measure(a, b, PUT, 1, true), measure(a, b, PUT, 1, false)));
+        row(
+                TargetRow.GET_1,
+                () ->
+                        TargetFigures.oneClient(
+                                GET, measure(a, b, GET, 1, true), measure(a, b, GET, 1, false)));
+        row(
+                TargetRow.PUT_100,
+                () -> TargetFigures.manyClients(PUT, 100, measure(a, b, PUT, 100, false)));
+        row(
+                TargetRow.PUT_1000,
+                () -> TargetFigures.manyClients(PUT, 1000, measure(a, b, PUT, 1000, false)));
+        row(
+                TargetRow.GET_100,
+                () -> TargetFigures.manyClients(GET, 100, measure(a, b, GET, 100, false)));
+        row(
+                TargetRow.GET_1000,
+                () -> TargetFigures.manyClients(GET, 1000, measure(a, b, GET, 1000, false)));
+        row(
+                TargetRow.WATCH,
+                () ->
+                        TargetFigures.watch(
+                                Paired.measure(
+                                        lengths.pairs,
+                                        ours,
+                                        theirs,
+                                        cluster ->
+                                                new WatchLoad(cluster)
+                                                        .run(WATCHERS, lengths.seconds))));
+        row(TargetRow.START, () -> start(a, b));
+        verify(a, b);
+        row(
+                TargetRow.FAILOVER,
+                () ->
+                        TargetFigures.failover(
+                                new FailoverBench(
+                                                lengths.kills,
+                                                FAILOVER_CLIENTS,
+                                                0,
+                                                DEFAULT_ELECTION_MILLIS)
+                                        .run(ours, theirs)));
+    }
+
+    /** Measures both products at the same time, since neither keeps a core busy. */
+    private List<Figure> idle(ProcessCluster ours, ProcessCluster theirs)
+            throws InterruptedException {
+        long nanos = (long) (lengths.idleSeconds * 1e9);
+        TimeUnit.NANOSECONDS.sleep(nanos);
+        long ourMicros = ours.cpuMicros();
+        long theirMicros = theirs.cpuMicros();
+        long start = System.nanoTime();
+        TimeUnit.NANOSECONDS.sleep(nanos);
+        double memberSeconds = ours.size() * (System.nanoTime() - start) / 1e9;
+        return TargetFigures.idle(
+                Paired.of(ours.cpuMicros() - ourMicros, theirs.cpuMicros() - theirMicros)
+                        .map(micros -> micros / 1e3 / memberSeconds),
+                Paired.of(ours, theirs)
+                        .map(cluster -> cluster.statusBytesMax("VmRSS") / (double) (1 << 20)));
+    }
+
+    /**
+     * Returns the mean CPU time of a {@code get} command, after one run that fills the page cache.
+     */
+    private static double getCpuSeconds(String program, ProcessCluster cluster)
+            throws IOException, InterruptedException {
+        String key = ProcessCluster.READY.toStringUtf8();
+        List<String> command = List.of(program, "--endpoints", cluster.clientUrl(0), "get", key);
+        String output = ExternalCommands.run(command);
+        if (!output.lines().toList().contains(key)) {
+            throw new IOException(program + " get did not print the key " + key + ": " + output);
+        }
+        long before = ProcessCounters.exitedChildrenCpuMillis();
+        for (int i = 0; i < CLI_RUNS; i++) {
+            String _ = ExternalCommands.run(command);
+        }
+        return (ProcessCounters.exitedChildrenCpuMillis() - before) / 1e3 / CLI_RUNS;
+    }
+
+    /** The time for writing the keys counts as warm-up, up to half of it. */
+    private ClosedLoopLoad fillAndWarmUp(ProcessCluster cluster) throws InterruptedException {
+        progress("writing the keys of " + cluster.product.label);
+        ClosedLoopLoad load = new ClosedLoopLoad(cluster, lengths.keys);
+        long start = System.nanoTime();
+        load.fill();
+        double fillSeconds = (System.nanoTime() - start) / 1e9;
+        progress("warming up " + cluster.product.label);
+        double seconds =
+                warmUpSeconds(
+                        cluster,
+                        Math.max(lengths.warmUpSeconds - fillSeconds, lengths.warmUpSeconds / 2));
+        boolean watches = rows.contains(TargetRow.WATCH);
+        double quarter = seconds / 4;
+        load.run(PUT, 100, false, watches ? 2 * quarter : 3 * quarter);
+        load.run(GET, 100, false, quarter);
+        if (watches) {
+            load.run(OperationKind.WATCH, WATCHERS, false, quarter);
+        }
+        load.compact();
+        return load;
+    }
+
+    private static double warmUpSeconds(ProcessCluster cluster, double seconds) {
+        return cluster.product == ServerProduct.ETCD
+                ? Math.min(seconds, ETCD_WARM_UP_MAX_SECONDS)
+                : seconds;
+    }
+
+    private Paired<LoadMeasurement> measure(
+            ClosedLoopLoad a, ClosedLoopLoad b, OperationKind kind, int clients, boolean leaderOnly)
+            throws IOException, InterruptedException {
+        Paired<LoadMeasurement> measured =
+                Paired.measure(
+                        lengths.pairs,
+                        a,
+                        b,
+                        load -> load.run(kind, clients, leaderOnly, lengths.seconds));
+        if (kind == PUT && clients > 1) {
+            a.compact();
+            b.compact();
+        }
+        return measured;
+    }
+
+    private List<Figure> start(ClosedLoopLoad a, ClosedLoopLoad b)
+            throws IOException, InterruptedException {
+        Paired<Restart> restarts =
+                Paired.measure(
+                        lengths.pairs,
+                        a,
+                        b,
+                        load ->
+                                new Restart(
+                                        load.cluster().restartAll(),
+                                        load.run(PUT, 100, false, lengths.startSeconds)));
+        return TargetFigures.start(
+                lengths.startSeconds,
+                restarts.map(Restart::load),
+                restarts.map(Restart::readyCpuSeconds));
+    }
+
+    private List<Figure> library() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("library"));
+        List<Figure> figures =
+                TargetFigures.library(
+                        new LibraryBench(lengths.seconds, lengths.warmUpSeconds / 3).run(data));
+        RunDirectory.delete(data);
+        return figures;
+    }
+
+    private void kubernetes(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        KubernetesLoad a = new KubernetesLoad(ours);
+        KubernetesLoad b = new KubernetesLoad(theirs);
+        b.run(warmUpSeconds(theirs, lengths.warmUpSeconds / 2));
+        a.run(warmUpSeconds(ours, lengths.warmUpSeconds / 2));
+        row(
+                TargetRow.KUBERNETES,
+                () ->
+                        TargetFigures.kubernetes(
+                                Paired.measure(
+                                        lengths.pairs, a, b, load -> load.run(lengths.seconds))));
+    }
+
+    private void fiveMembers(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        ClosedLoopLoad a = new ClosedLoopLoad(ours, lengths.keys);
+        ClosedLoopLoad b = new ClosedLoopLoad(theirs, lengths.keys);
+        row(
+                TargetRow.FIVE_MEMBERS,
+                () -> TargetFigures.puts("Five members, 100 writers", warmUpAndPut(a, b, 100)));
+    }
+
+    private void largeValues(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        ClosedLoopLoad a = new ClosedLoopLoad(ours, LARGE_KEYS, LARGE_VALUE_BYTES);
+        ClosedLoopLoad b = new ClosedLoopLoad(theirs, LARGE_KEYS, LARGE_VALUE_BYTES);
+        row(
+                TargetRow.LARGE_VALUES,
+                () -> TargetFigures.puts("64 KiB values, 10 writers", warmUpAndPut(a, b, 10)));
+    }
+
+    private Paired<LoadMeasurement> warmUpAndPut(ClosedLoopLoad a, ClosedLoopLoad b, int writers)
+            throws IOException, InterruptedException {
+        for (ClosedLoopLoad load : List.of(b, a)) {
+            load.run(PUT, writers, false, warmUpSeconds(load.cluster(), lengths.warmUpSeconds / 2));
+            load.compact();
+        }
+        Paired<LoadMeasurement> measured =
+                Paired.measure(
+                        lengths.pairs,
+                        a,
+                        b,
+                        load -> load.run(PUT, writers, false, lengths.seconds));
+        verify(a, b);
+        return measured;
+    }
+
+    private void verify(ClosedLoopLoad a, ClosedLoopLoad b) {
+        progress("verified " + a.verify() + " keys of jangada and " + b.verify() + " of etcd");
+    }
+}

@@ -1,0 +1,78 @@
+package io.jangada.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+final class PairedMeasurementsTest {
+    /** A measurement of two seconds with 10 microseconds of CPU per operation. */
+    private static LoadMeasurement operations(long operations) {
+        return new LoadMeasurement(operations, 2, 10 * operations, 100, 900);
+    }
+
+    @Test
+    void computesRatePerSecondAndCpuPerOperation() {
+        assertThat(operations(500).rate()).isEqualTo(250);
+        assertThat(new LoadMeasurement(500, 2, 4000, 1, 2).cpuMicrosPerOperation()).isEqualTo(8);
+    }
+
+    @Test
+    void medianOfOddCountIsMiddleValue() {
+        assertThat(PairedMeasurements.median(9, 1, 5)).isEqualTo(5);
+        assertThat(PairedMeasurements.median(7)).isEqualTo(7);
+    }
+
+    @Test
+    void medianOfEvenCountIsMeanOfMiddleTwo() {
+        assertThat(PairedMeasurements.median(10, 1, 4, 2)).isEqualTo(3);
+    }
+
+    @Test
+    void medianOfMeasurementsUsesSelectedFigure() {
+        List<LoadMeasurement> measured = List.of(operations(600), operations(200), operations(300));
+
+        assertThat(PairedMeasurements.median(measured, LoadMeasurement::rate)).isEqualTo(150);
+    }
+
+    @Test
+    void computesRatioWithinEachPair() {
+        PairedMeasurements pairs =
+                new PairedMeasurements(
+                        List.of(operations(400), operations(90)),
+                        List.of(operations(200), operations(30)));
+
+        // 2 and 3; the ratio of the medians would be 2.13.
+        assertThat(pairs.ratio(LoadMeasurement::rate)).isEqualTo(2.5);
+        assertThat(pairs.range(LoadMeasurement::rate)).isEqualTo("2.00..3.00");
+    }
+
+    @Test
+    void rangeSpansSmallestToLargestRatio() {
+        PairedMeasurements pairs =
+                new PairedMeasurements(
+                        List.of(operations(300), operations(100), operations(200)),
+                        List.of(operations(100), operations(100), operations(100)));
+
+        assertThat(pairs.ratio(LoadMeasurement::rate)).isEqualTo(2);
+        assertThat(pairs.range(LoadMeasurement::rate)).isEqualTo("1.00..3.00");
+    }
+
+    @Test
+    void percentileUsesNearestRank() {
+        assertThat(PairedMeasurements.percentile(90, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1)).isEqualTo(9);
+        assertThat(PairedMeasurements.percentile(90, 3, 1, 2)).isEqualTo(3);
+        assertThat(PairedMeasurements.percentile(100, 3, 1, 2)).isEqualTo(3);
+        assertThat(PairedMeasurements.percentile(50, 7)).isEqualTo(7);
+    }
+
+    @Test
+    void rejectsEmptyOrUnequalLists() {
+        assertThatThrownBy(() -> new PairedMeasurements(List.of(operations(1)), List.of()))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new PairedMeasurements(List.of(), List.of()))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+}
