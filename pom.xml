@@ -187,6 +187,7 @@
             <excludedGroups>${excluded.tests}</excludedGroups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <!-- Kills a test JVM that hangs, and reports the test that was running. -->
             <forkedProcessTimeoutInSeconds>${test.seconds.max}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -245,6 +246,7 @@
           <excludedGroups>${excluded.tests}</excludedGroups>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <environmentVariables>
             <JANGADA_NO_BUILD>1</JANGADA_NO_BUILD>
           </environmentVariables>

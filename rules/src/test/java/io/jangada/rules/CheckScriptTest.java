@@ -36,6 +36,8 @@ final class CheckScriptTest {
                     "sed",
                     "sleep",
                     "touch",
+                    "tr",
+                    "xargs",
                     "wc");
 
     @TempDir Path folder;
@@ -82,10 +84,51 @@ final class CheckScriptTest {
         assertThat(run.exit()).as(run.toString()).isZero();
         assertThat(run.out())
                 .endsWith("\n5 passed, 0 failed, 2 skipped\n")
-                .contains("== format: ok", "== build: ok");
+                .contains("== format: ok", "== build: 5 passed, 2 skipped");
         assertThat(run.out())
                 .contains("raft         1 test classes")
                 .doesNotContain("FAILED", "SKIP");
+    }
+
+    @Test
+    void reportsAPartWithoutItsToolAsSkipped() throws Exception {
+        Files.delete(sandbox.bin().resolve("shellcheck"));
+
+        assertThat(sandbox.run("check", "--only", "browser", "--only", "scripts").out())
+                .contains("== browser: skipped", "== scripts: skipped")
+                .endsWith("\n0 passed, 0 failed, 2 skipped\n");
+    }
+
+    @Test
+    void checksTheFilesOfASourceArchive() throws Exception {
+        Files.move(sandbox.tree().resolve(".git"), folder.resolve("history"));
+        ScriptSandbox.script(
+                folder.resolve("jvm/jdk/bin/java"), "list=${!#}; cat ${list#@}; exit 1");
+        sandbox.command("shellcheck", "echo \"$# scripts\"; exit 1");
+
+        assertFails(
+                sandbox.run("check", "--only", "format", "--only", "scripts"),
+                "raft/src/test/java/RaftLogTest.java",
+                "3 scripts",
+                "FAILED: format scripts");
+    }
+
+    @Test
+    void failsIfItFindsNothingToFormat() throws Exception {
+        Files.delete(sandbox.tree().resolve("raft/src/test/java/RaftLogTest.java"));
+
+        assertFails(sandbox.run("check", "--only", "format"), "found no Java file");
+    }
+
+    @Test
+    void printsMavensErrorsAndNotItsRoutineLines() throws Exception {
+        sandbox.command(
+                "mvn",
+                "[[ $* == *=slow* ]] || exit 0; echo '[INFO] Running'; echo '[ERROR] broken'");
+
+        assertThat(sandbox.run("check", "--only", "slow").out())
+                .contains("[ERROR] broken")
+                .doesNotContain("Running");
     }
 
     @Test
@@ -136,7 +179,7 @@ final class CheckScriptTest {
         sandbox.write(test, "@Tag(\"long\")\nclass KillIT {\n    @Test\n}\n");
         assertThat(sandbox.run("check").exit()).isZero();
         Run run = sandbox.run("check", "--long");
-        assertFails(run, "== build: ok", "did not run: " + test, "== long: FAILED");
+        assertFails(run, "== build: 5 passed", "did not run: " + test, "== long: FAILED");
         assertThat(run.out()).doesNotContain("== slow");
     }
 
@@ -200,7 +243,7 @@ final class CheckScriptTest {
     @Test
     void failsOnFailedTestEvenIfMavenSucceeds() throws Exception {
         fakeMavenReports("surefire", "tests=\"9\" errors=\"1\" skipped=\"0\" failures=\"2\"");
-        assertFails(sandbox.run("check"), "FAILED: tests", "6 passed, 3 failed, 0 skipped");
+        assertFails(sandbox.run("check"), "== build: FAILED", "6 passed, 3 failed, 0 skipped");
     }
 
     @Test
@@ -223,10 +266,10 @@ final class CheckScriptTest {
         assertThat(sandbox.run("check", "--only", "slow").out())
                 .endsWith(
                         """
-                        == failed tests:
+                        == failed tests (their output is in */target/*-reports):
                         a.LogTest.truncates: AssertionError expected 3
                             at a.LogTest.truncates(LogTest.java:42)
-                        FAILED: tests
+                        FAILED: slow
                         1 passed, 1 failed, 0 skipped
                         """);
     }
