@@ -1,8 +1,9 @@
 package io.jangada.server.cli;
 
+import io.jangada.server.config.Flag;
 import io.jangada.server.config.Flags;
-import io.jangada.server.config.KnownFlags;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.StoreDirectory;
@@ -119,15 +120,18 @@ public final class ServerCommand implements Callable<Integer> {
                 "Each flag can also be set in the environment: --data-dir is ETCD_DATA_DIR.");
         System.out.println(
                 "Lists are comma-separated, and a TIME is a duration such as 5s or 10m.");
-        for (KnownFlags.Group group : KnownFlags.SUPPORTED) {
+        for (ServerFlags.Group group : ServerFlags.GROUPS) {
             System.out.printf("%n%s%n", group.title());
-            for (KnownFlags.Flag flag : group.flags()) {
-                String value = flag.isSwitch() ? "[=" + flag.value() + "]" : " " + flag.value();
+            for (Flag<?> flag : group.flags()) {
+                String value =
+                        flag.isSwitch()
+                                ? "[=" + flag.placeholder() + "]"
+                                : " " + flag.placeholder();
                 System.out.println("  --" + flag.name() + value);
                 printWrapped(
-                        flag.defaultValue().isEmpty()
+                        flag.shownDefault().isEmpty()
                                 ? flag.description()
-                                : flag.description() + " (default: " + flag.defaultValue() + ")");
+                                : flag.description() + " (default: " + flag.shownDefault() + ")");
             }
         }
         System.out.println();

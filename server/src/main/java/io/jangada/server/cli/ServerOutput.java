@@ -1,8 +1,8 @@
 package io.jangada.server.cli;
 
 import io.jangada.server.config.Flags;
-import io.jangada.server.config.KnownFlags;
 import io.jangada.server.config.LogSettings;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.log.LogLine;
 import io.jangada.server.log.LoggingOutputStream;
@@ -91,14 +91,15 @@ public final class ServerOutput {
             List<String> arguments, Map<String, String> environment) {
         return new LogSettings(
                 "info",
-                setting("log-format", arguments, environment).json(),
-                setting("log-outputs", arguments, environment).outputs());
+                setting(ServerFlags.LOG_FORMAT.name(), arguments, environment).json(),
+                setting(ServerFlags.LOG_OUTPUTS.name(), arguments, environment).outputs());
     }
 
     /** The default settings with only {@code flag} applied, if its value can be read. */
     private static LogSettings setting(
             String flag, List<String> arguments, Map<String, String> environment) {
-        for (List<String> names : List.of(List.of(flag, KnownFlags.CONFIG_FILE), List.of(flag))) {
+        for (List<String> names :
+                List.of(List.of(flag, ServerFlags.CONFIG_FILE.name()), List.of(flag))) {
             try {
                 Flags flags = Flags.read(only(names, arguments), only(names, environment));
                 TreeMap<String, String> value = new TreeMap<>(flags.values());

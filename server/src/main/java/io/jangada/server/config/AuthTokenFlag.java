@@ -19,7 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Parses {@code --auth-token}, which is {@code simple} or {@code jwt,KEY=VALUE,...}. */
 public final class AuthTokenFlag {
-    private static final String FLAG = "auth-token";
+    private static final Flag<String> FLAG = ServerFlags.AUTH_TOKEN;
     private static final List<String> JWT_OPTIONS =
             List.of("sign-method", "pub-key", "priv-key", "ttl");
 
@@ -34,7 +34,7 @@ public final class AuthTokenFlag {
      */
     public static @Nullable JwtTokens read(Flags flags, List<String> warnings)
             throws StartupException {
-        String text = flags.text(FLAG, "simple");
+        String text = flags.get(FLAG);
         String[] parts = text.split(",", -1);
         boolean simple = parts[0].equals("simple");
         if (!simple && !parts[0].equals("jwt")) {
@@ -50,7 +50,7 @@ public final class AuthTokenFlag {
         }
         for (String option : options.keySet()) {
             if (simple || !JWT_OPTIONS.contains(option)) {
-                warnings.add("--%s: %s tokens have no option %s".formatted(FLAG, parts[0], option));
+                warnings.add("%s: %s tokens have no option %s".formatted(FLAG, parts[0], option));
             }
         }
         if (simple) {
@@ -69,7 +69,7 @@ public final class AuthTokenFlag {
             String privateKey = options.get("priv-key");
             if (privateKey != null) {
                 FilePermissionCheck.check(
-                        Path.of(privateKey), "600", flags.isEnabled("secure"), warnings);
+                        Path.of(privateKey), "600", flags.get(ServerFlags.SECURE), warnings);
             }
             return loadKeys(method, options, ttl(options.getOrDefault("ttl", "5m"), warnings));
         } catch (NoSuchFileException missing) {
@@ -80,11 +80,11 @@ public final class AuthTokenFlag {
     }
 
     private static Duration ttl(String text, List<String> warnings) throws StartupException {
-        Duration ttl = NumericFlags.parseDuration(FLAG, text);
+        Duration ttl = new FlagValue(FLAG, text, warnings).duration();
         if (ttl.compareTo(TTL_MIN) >= 0) {
             return ttl;
         }
-        warnings.add("--" + FLAG + ": ttl=" + text + " is below the minimum; using 1s");
+        warnings.add(FLAG + ": ttl=" + text + " is below the minimum; using 1s");
         return TTL_MIN;
     }
 
@@ -118,6 +118,6 @@ public final class AuthTokenFlag {
     }
 
     private static StartupException invalid(String reason) {
-        return new StartupException("--" + FLAG + ": " + reason);
+        return new StartupException(FLAG + ": " + reason);
     }
 }

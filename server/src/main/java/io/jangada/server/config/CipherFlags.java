@@ -53,8 +53,9 @@ public final class CipherFlags {
 
     /** Returns the enabled TLS versions by their JDK names; never empty. */
     static List<String> protocols(Flags flags, boolean secure) throws StartupException {
-        String min = version(flags, "tls-min-version", secure ? "TLS1.3" : "TLS1.2");
-        String max = version(flags, "tls-max-version", "TLS1.3");
+        Flag<String> lowest = ServerFlags.TLS_MIN_VERSION;
+        String min = secure && !flags.isSet(lowest) ? TLS_1_3 : flags.get(lowest);
+        String max = flags.get(ServerFlags.TLS_MAX_VERSION);
         if (secure && !min.equals(TLS_1_3)) {
             throw new StartupException("--secure requires --tls-min-version to be TLS1.3");
         }
@@ -67,22 +68,18 @@ public final class CipherFlags {
                 .toList();
     }
 
-    private static String version(Flags flags, String name, String fallback)
-            throws StartupException {
-        String text = flags.text(name, fallback);
-        return switch (text) {
+    static String version(FlagValue value) throws StartupException {
+        return switch (value.text()) {
             case "TLS1.2" -> "TLSv1.2";
             case "TLS1.3" -> TLS_1_3;
-            default ->
-                    throw new StartupException(
-                            "--" + name + ": \"" + text + "\" is not one of TLS1.2, TLS1.3");
+            default -> throw value.malformed(value.text(), "not one of TLS1.2, TLS1.3");
         };
     }
 
     /** Returns the cipher suites to enable, or an empty list for the JDK's defaults. */
     public static List<String> suites(Flags flags, List<String> protocols, List<String> warnings)
             throws StartupException {
-        List<String> wanted = flags.list("cipher-suites");
+        List<String> wanted = flags.list(ServerFlags.CIPHER_SUITES);
         if (wanted.isEmpty()) {
             return List.of();
         }

@@ -34,15 +34,15 @@ final class ConfigFile {
     /** An unknown key that resembles one of these affects security or the location of data. */
     private static final List<String> CRITICAL_KEYS =
             List.of(
-                    "data-dir",
+                    ServerFlags.DATA_DIR.name(),
                     CLIENT_SECTION,
                     PEER_SECTION,
                     "clienttlsinfo",
                     "peertlsinfo",
-                    "auth-token",
-                    "cipher-suites",
-                    "host-whitelist",
-                    "tls-min-version");
+                    ServerFlags.AUTH_TOKEN.name(),
+                    ServerFlags.CIPHER_SUITES.name(),
+                    ServerFlags.HOST_WHITELIST.name(),
+                    ServerFlags.TLS_MIN_VERSION.name());
 
     private static final int TYPOS_MAX = 2;
     private static final int VALUE_CHARACTERS_MAX = 1 << 16;
@@ -82,16 +82,18 @@ final class ConfigFile {
         if (peers.isPresent()) {
             readSection(PEER_SECTION, peers.get());
         }
-        if (values.containsKey("listen-client-urls")) {
+        if (values.containsKey(ServerFlags.LISTEN_CLIENT_URLS.name())) {
             // etcd requires advertise-client-urls with it only in flags and the environment.
-            values.putIfAbsent("advertise-client-urls", ServerConfig.DEFAULT_CLIENT_URL);
+            values.putIfAbsent(
+                    ServerFlags.ADVERTISE_CLIENT_URLS.name(),
+                    ServerFlags.ADVERTISE_CLIENT_URLS.defaultValue());
         }
         return new Flags(values, lists, warnings, notUnderstood);
     }
 
     private void readTopLevel(String key, Node value) throws StartupException {
         String flag = KnownFlags.canonicalName(key);
-        if (KnownFlags.isKnown(flag) && !flag.equals(KnownFlags.CONFIG_FILE)) {
+        if (KnownFlags.isKnown(flag) && !flag.equals(ServerFlags.CONFIG_FILE.name())) {
             set(flag, key, value);
         } else if (key.equals(SOCKET_SECTION) && value instanceof MappingNode options) {
             readSocketOptions(options);
@@ -125,7 +127,7 @@ final class ConfigFile {
             String key = entry.getKey();
             String path = section + "." + key;
             String flag = KnownFlags.canonicalName(flagOf(section, key));
-            if (KnownFlags.isKnown(flag) && !flag.equals(KnownFlags.CONFIG_FILE)) {
+            if (KnownFlags.isKnown(flag) && !flag.equals(ServerFlags.CONFIG_FILE.name())) {
                 set(flag, path, entry.getValue());
             } else if (isEnabled(entry.getValue())) {
                 if (IGNORED_IN_SECTIONS.contains(key)) {
@@ -180,7 +182,7 @@ final class ConfigFile {
         if (KnownFlags.isDuration(flag)) {
             return GoSyntax.integer(text).map(nanos -> nanos + "ns").orElse(text);
         }
-        if (flag.equals("self-signed-cert-validity")) {
+        if (flag.equals(ServerFlags.SELF_SIGNED_CERT_VALIDITY.name())) {
             // Only in the file does 0 mean the default.
             return GoSyntax.integer(text).equals(Optional.of(BigInteger.ZERO)) ? "" : text;
         }

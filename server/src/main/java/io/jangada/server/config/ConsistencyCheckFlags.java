@@ -11,30 +11,26 @@ final class ConsistencyCheckFlags {
     private static final String INITIAL_GATE = "InitialCorruptCheck";
     private static final String COMPACTION_GATE = "CompactHashCheck";
 
-    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
-    private static final Duration INTERVAL_MAX = Duration.ofDays(365);
     private static final int ELECTION_TIMEOUTS_TO_WAIT = 10;
     private static final long BYTES_PER_SECOND = 32 << 20;
 
-    private final Flags flags;
     private final List<String> warnings;
     private boolean atStart;
     private boolean afterCompaction;
 
     private ConsistencyCheckFlags(Flags flags, List<String> warnings) throws StartupException {
-        this.flags = flags;
         this.warnings = warnings;
-        this.atStart = flags.isEnabled("initial-corrupt-check");
-        this.afterCompaction = flags.isEnabled("compact-hash-check-enabled");
+        this.atStart = flags.get(ServerFlags.INITIAL_CORRUPT_CHECK);
+        this.afterCompaction = flags.get(ServerFlags.COMPACT_HASH_CHECK_ENABLED);
     }
 
     static CheckPolicy read(Flags flags, int electionMillis, List<String> warnings)
             throws StartupException {
         ConsistencyCheckFlags parsed = new ConsistencyCheckFlags(flags, warnings);
-        flags.list("feature-gates").forEach(parsed::readGate);
-        Duration compactionInterval = parsed.interval("compact-hash-check-time", "1m");
+        flags.list(ServerFlags.FEATURE_GATES).forEach(parsed::readGate);
+        Duration compactionInterval = flags.get(ServerFlags.COMPACT_HASH_CHECK_TIME, warnings);
         return new CheckPolicy(
-                parsed.interval("corrupt-check-time", "1h"),
+                flags.get(ServerFlags.CORRUPT_CHECK_TIME, warnings),
                 parsed.afterCompaction ? compactionInterval : Duration.ZERO,
                 parsed.atStart,
                 Duration.ofMillis((long) ELECTION_TIMEOUTS_TO_WAIT * electionMillis),
@@ -58,20 +54,5 @@ final class ConsistencyCheckFlags {
         } else {
             afterCompaction = on;
         }
-    }
-
-    /** Returns zero if the check is off. */
-    private Duration interval(String name, String fallback) throws StartupException {
-        String text = flags.text(name, fallback);
-        Duration interval = NumericFlags.parseDuration(name, text);
-        if (!interval.isPositive()) {
-            return Duration.ZERO;
-        }
-        long millis =
-                Math.clamp(interval.toMillis(), INTERVAL_MIN.toMillis(), INTERVAL_MAX.toMillis());
-        if (millis != interval.toMillis()) {
-            warnings.add("--%s %s is out of range; using %dms".formatted(name, text, millis));
-        }
-        return Duration.ofMillis(millis);
     }
 }

@@ -30,7 +30,7 @@ public record Flags(
         Map<String, List<String>> lists,
         List<String> warnings,
         List<String> notUnderstood) {
-    private static final String VERSION = "version";
+    private static final String VERSION = ServerFlags.VERSION.name();
 
     public Flags {
         values = new TreeMap<>(values);
@@ -44,35 +44,37 @@ public record Flags(
         this(values, Map.of(), warnings, List.of());
     }
 
-    /** The value of a flag, or {@code fallback}. */
-    public String text(String name, String fallback) {
-        return values.getOrDefault(name, fallback);
+    /** Returns the parsed value or default of a flag; {@code adjusted} receives its warnings. */
+    <T> T get(Flag<T> flag, List<String> adjusted) throws StartupException {
+        return flag.type().parser().parse(new FlagValue(flag, text(flag), adjusted));
     }
 
-    public boolean isSet(String name) {
-        return values.containsKey(name);
+    /** Returns the parsed value or default of a flag whose type never warns. */
+    public <T> T get(Flag<T> flag) throws StartupException {
+        return get(flag, List.of());
     }
 
-    /** Returns the value of a boolean flag whose default is false. */
-    public boolean isEnabled(String name) throws StartupException {
-        return isEnabled(name, false);
+    /** Returns the unparsed value or default of a flag. */
+    public String text(Flag<?> flag) {
+        return text(flag, flag.defaultValue());
     }
 
-    /** Returns the value of a boolean flag whose default is {@code fallback}. */
-    boolean isEnabled(String name, boolean fallback) throws StartupException {
-        String text = text(name, "" + fallback).toLowerCase(Locale.ROOT);
-        return switch (text) {
-            case "true", "1", "t" -> true;
-            case "false", "0", "f" -> false;
-            default ->
-                    throw new StartupException(
-                            "--" + name + ": \"" + text + "\" is neither true nor false");
-        };
+    /** Returns the unparsed value of a flag whose default depends on other settings. */
+    public String text(Flag<?> flag, String fallback) {
+        return values.getOrDefault(flag.name(), fallback);
     }
 
-    /** Returns the comma-separated items of a flag, or an empty list if it is not set. */
-    public List<String> list(String name) {
-        return lists.getOrDefault(name, List.of(text(name, "").split(",", -1))).stream()
+    public boolean isSet(Flag<?> flag) {
+        return values.containsKey(flag.name());
+    }
+
+    /** Returns the comma-separated items of a flag's value or default. */
+    public List<String> list(Flag<?> flag) {
+        return items(flag.name(), text(flag));
+    }
+
+    private List<String> items(String name, String text) {
+        return lists.getOrDefault(name, List.of(text.split(",", -1))).stream()
                 .map(String::strip)
                 .filter(part -> !part.isEmpty())
                 .toList();
@@ -80,7 +82,7 @@ public record Flags(
 
     /** Whether the command line has {@code --version}; the environment cannot set it. */
     public static boolean asksForVersion(List<String> arguments) throws StartupException {
-        return new Flags(fromArguments(arguments), List.of()).isEnabled(VERSION);
+        return new Flags(fromArguments(arguments), List.of()).get(ServerFlags.VERSION);
     }
 
     public static Flags read(List<String> arguments, Map<String, String> environment)
@@ -90,11 +92,14 @@ public record Flags(
         SortedMap<String, String> given = fromArguments(arguments);
         given.remove(VERSION);
         // As in etcd, these two fall back to the variable and to the default when they are empty.
-        given.remove(KnownFlags.CONFIG_FILE, "");
-        given.replace("advertise-client-urls", "", ServerConfig.DEFAULT_CLIENT_URL);
+        given.remove(ServerFlags.CONFIG_FILE.name(), "");
+        given.replace(
+                ServerFlags.ADVERTISE_CLIENT_URLS.name(),
+                "",
+                ServerFlags.ADVERTISE_CLIENT_URLS.defaultValue());
         values.putAll(given);
         values.values().removeIf(String::isEmpty);
-        String file = values.remove(KnownFlags.CONFIG_FILE);
+        String file = values.remove(ServerFlags.CONFIG_FILE.name());
         if (file == null) {
             return new Flags(values, warnings).withoutIgnoredFlags();
         }
@@ -110,7 +115,7 @@ public record Flags(
      */
     public boolean isRepeatable(List<String> arguments, Map<String, String> environment)
             throws StartupException {
-        String file = fromArguments(arguments).getOrDefault(KnownFlags.CONFIG_FILE, "");
+        String file = fromArguments(arguments).getOrDefault(ServerFlags.CONFIG_FILE.name(), "");
         if (file.isEmpty()) {
             file = environment.getOrDefault("ETCD_CONFIG_FILE", "");
         }
@@ -127,17 +132,18 @@ public record Flags(
         List<String> lines = new ArrayList<>(warnings);
         List<String> critical = new ArrayList<>(notUnderstood);
         for (String name : values.keySet()) {
-            if (name.contains("-cert-allowed-") && list(name).isEmpty()) {
+            if (name.contains("-cert-allowed-")
+                    && items(name, values.getOrDefault(name, "")).isEmpty()) {
                 // etcd would admit no certificate, and an empty list admits every one.
                 critical.add("--" + name + " has only empty items");
             }
-            if (KnownFlags.DISCOVERY.contains(name) && !values.containsKey("initial-cluster")) {
+            if (KnownFlags.DISCOVERY.contains(name) && !isSet(ServerFlags.INITIAL_CLUSTER)) {
                 // Each member would start as a cluster of its own.
                 throw new StartupException(
                         "--" + name + " is not supported; list the members in --initial-cluster");
             }
             if (!KnownFlags.isSupported(name)) {
-                if (!name.equals("wal-dir")) { // ForeignDataCheck looks for etcd's WAL there.
+                if (!name.equals(ServerFlags.WAL_DIR.name())) {
                     supported.remove(name);
                 }
                 lines.add("--" + name + " is accepted and has no effect");

@@ -26,7 +26,7 @@ public record HttpConfig(
         Set<String> allowedHosts) {
     static HttpConfig of(Flags flags) throws StartupException {
         Set<String> origins = new TreeSet<>();
-        for (String origin : flags.isSet("cors") ? flags.list("cors") : List.of("*")) {
+        for (String origin : flags.list(ServerFlags.CORS)) {
             checkOrigin(origin);
             // Browsers send the scheme in lower case.
             int colon = Math.max(0, origin.indexOf(':'));
@@ -34,16 +34,12 @@ public record HttpConfig(
                     origin.substring(0, colon).toLowerCase(Locale.ROOT) + origin.substring(colon));
         }
         return new HttpConfig(
-                ServerConfig.urls(flags, "listen-client-http-urls"),
-                flags.isEnabled("enable-grpc-gateway", true),
-                flags.isEnabled("enable-console", true),
-                flags.isEnabled("console-cert-login", false),
+                flags.get(ServerFlags.LISTEN_CLIENT_HTTP_URLS),
+                flags.get(ServerFlags.ENABLE_GRPC_GATEWAY),
+                flags.get(ServerFlags.ENABLE_CONSOLE),
+                flags.get(ServerFlags.CONSOLE_CERT_LOGIN),
                 origins,
-                names(flags, "host-whitelist"));
-    }
-
-    private static Set<String> names(Flags flags, String flag) {
-        return new TreeSet<>(List.of(flags.text(flag, "*").split(",")));
+                new TreeSet<>(List.of(flags.get(ServerFlags.HOST_WHITELIST).split(","))));
     }
 
     /** Browsers send an origin without a trailing slash, so one with a slash would never match. */

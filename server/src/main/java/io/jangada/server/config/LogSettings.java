@@ -17,24 +17,24 @@ public record LogSettings(String level, boolean json, List<String> outputs) {
     private static final String STDERR = "stderr";
 
     public static LogSettings of(Flags flags) throws StartupException {
-        String format =
-                ServerConfig.choice(flags, "log-format", "console", List.of("json", "console"));
+        String format = flags.get(ServerFlags.LOG_FORMAT);
         List<String> outputs =
-                flags.list("log-outputs").stream()
+                flags.list(ServerFlags.LOG_OUTPUTS).stream()
                         .map(name -> STDERR_ALIASES.contains(name) ? STDERR : name)
                         .map(name -> name.replaceFirst("^file://(localhost)?/", "/"))
                         .distinct()
                         .toList();
         return new LogSettings(
-                level(flags), format.equals("json"), outputs.isEmpty() ? List.of(STDERR) : outputs);
+                flags.get(ServerFlags.LOG_LEVEL),
+                format.equals("json"),
+                outputs.isEmpty() ? List.of(STDERR) : outputs);
     }
 
-    private static String level(Flags flags) throws StartupException {
-        List<String> levels = List.of("debug", "info", "warn", "error", "panic", "fatal");
-        return switch (flags.text("log-level", "").toLowerCase(Locale.ROOT)) {
+    static String parseLevel(FlagValue value) throws StartupException {
+        return switch (value.text().toLowerCase(Locale.ROOT)) {
             case "warning" -> "warn";
             case "dpanic", "panic", "fatal" -> "error";
-            default -> ServerConfig.choice(flags, "log-level", "info", levels);
+            default -> value.oneOf("debug", "info", "warn", "error", "panic", "fatal");
         };
     }
 }

@@ -45,7 +45,6 @@ public record SecurityConfig(
     private static final System.Logger LOG = System.getLogger(SecurityConfig.class.getName());
 
     private static final int DAYS_PER_YEAR = 365;
-    private static final int YEARS_MAX = 100;
 
     /** A self-signed certificate that expires within this time is replaced at the start. */
     private static final Duration RENEWAL_MARGIN = Duration.ofDays(7);
@@ -79,17 +78,35 @@ public record SecurityConfig(
     }
 
     /** Clients and peers have the same TLS flags, with different prefixes. */
-    private enum Side {
-        CLIENTS("", "client-"),
-        PEERS("peer-", "peer-");
-
-        private final String prefix;
-        private final String qualifiedPrefix;
-
-        Side(String prefix, String qualifiedPrefix) {
-            this.prefix = prefix;
-            this.qualifiedPrefix = qualifiedPrefix;
-        }
+    private record Side(
+            Flag<String> certificate,
+            Flag<String> key,
+            Flag<String> trustedCa,
+            Flag<Boolean> autoTls,
+            Flag<Boolean> clientCertAuth,
+            Flag<String> allowedNames,
+            Flag<String> allowedHosts,
+            Flag<String> revoked) {
+        static final Side CLIENTS =
+                new Side(
+                        ServerFlags.CERT_FILE,
+                        ServerFlags.KEY_FILE,
+                        ServerFlags.TRUSTED_CA_FILE,
+                        ServerFlags.AUTO_TLS,
+                        ServerFlags.CLIENT_CERT_AUTH,
+                        ServerFlags.CLIENT_CERT_ALLOWED_CN,
+                        ServerFlags.CLIENT_CERT_ALLOWED_HOSTNAME,
+                        ServerFlags.CLIENT_CRL_FILE);
+        static final Side PEERS =
+                new Side(
+                        ServerFlags.PEER_CERT_FILE,
+                        ServerFlags.PEER_KEY_FILE,
+                        ServerFlags.PEER_TRUSTED_CA_FILE,
+                        ServerFlags.PEER_AUTO_TLS,
+                        ServerFlags.PEER_CLIENT_CERT_AUTH,
+                        ServerFlags.PEER_CERT_ALLOWED_CN,
+                        ServerFlags.PEER_CERT_ALLOWED_HOSTNAME,
+                        ServerFlags.PEER_CRL_FILE);
     }
 
     /**
@@ -100,7 +117,7 @@ public record SecurityConfig(
      */
     static SecurityConfig of(Flags flags, Path directory, Urls urls, List<String> warnings)
             throws StartupException {
-        boolean secure = flags.isEnabled("secure");
+        boolean secure = flags.get(ServerFlags.SECURE);
         if (secure) {
             checkSecure(flags, urls);
         }
@@ -116,13 +133,13 @@ public record SecurityConfig(
                         suites);
         Tls peers =
                 sources.tls(Side.PEERS, urls.allPeerUrls(), urls.allPeerUrls(), protocols, suites);
-        boolean commonNameIsUser = clients != null && flags.isEnabled("client-cert-auth");
+        boolean commonNameIsUser = clients != null && flags.get(ServerFlags.CLIENT_CERT_AUTH);
         return new SecurityConfig(
                 clients,
                 peers == null ? null : sources.peerTls(peers),
                 commonNameIsUser || secure,
                 secure,
-                flags.isEnabled("status-requires-login"));
+                flags.get(ServerFlags.STATUS_REQUIRES_LOGIN));
     }
 
     private static void checkSecure(Flags flags, Urls urls) throws StartupException {
@@ -133,10 +150,10 @@ public record SecurityConfig(
                 throw new StartupException("--secure requires https URLs, but found " + url);
             }
         }
-        for (Side side : Side.values()) {
-            for (String name : List.of("cert-file", "key-file", "trusted-ca-file")) {
-                if (!flags.isSet(side.prefix + name)) {
-                    throw new StartupException("--secure requires --" + side.prefix + name);
+        for (Side side : List.of(Side.CLIENTS, Side.PEERS)) {
+            for (Flag<String> flag : List.of(side.certificate, side.key, side.trustedCa)) {
+                if (!flags.isSet(flag)) {
+                    throw new StartupException("--secure requires " + flag);
                 }
             }
         }
@@ -159,40 +176,35 @@ public record SecurityConfig(
                 List<String> protocols,
                 List<String> suites)
                 throws StartupException {
-            String certificate = side.prefix + "cert-file";
-            String auto = side.prefix + "auto-tls";
-            String caFlag = side.prefix + "trusted-ca-file";
-            boolean given = flags.isSet(certificate) || flags.isSet(side.prefix + "key-file");
-            boolean clientCertAuth = flags.isEnabled(side.prefix + "client-cert-auth");
+            Flag<String> certificate = side.certificate;
+            Flag<Boolean> auto = side.autoTls;
+            Flag<String> caFlag = side.trustedCa;
+            boolean given = flags.isSet(certificate) || flags.isSet(side.key);
+            boolean clientCertAuth = flags.get(side.clientCertAuth);
             boolean mutual = clientCertAuth || flags.isSet(caFlag);
             if (given || mutual) {
-                String name =
-                        given
-                                ? certificate
-                                : clientCertAuth ? side.prefix + "client-cert-auth" : caFlag;
+                Flag<?> name = given ? certificate : clientCertAuth ? side.clientCertAuth : caFlag;
                 all.stream()
                         .filter(url -> !url.isTls())
                         .distinct()
                         .forEach(url ->
-                                warnings.add(
-                                        "--" + name + " has no effect on the non-TLS URL " + url));
+                                warnings.add(name + " has no effect on the non-TLS URL " + url));
             }
-            if (given && flags.isEnabled(auto)) {
-                warnings.add("--" + auto + " has no effect together with --" + certificate);
+            if (given && flags.get(auto)) {
+                warnings.add(auto + " has no effect together with " + certificate);
             }
             MemberUrl first = listening.stream().filter(MemberUrl::isTls).findFirst().orElse(null);
-            if (first == null && (!given || side == Side.CLIENTS)) {
+            if (first == null && (!given || side.equals(Side.CLIENTS))) {
                 return null;
             }
-            if (!given && !flags.isEnabled(auto)) {
+            if (!given && !flags.get(auto)) {
                 throw new StartupException(
-                        "%s needs --%s and --%skey-file, or --%s"
-                                .formatted(first, certificate, side.prefix, auto));
+                        "%s needs %s and %s, or %s".formatted(first, certificate, side.key, auto));
             }
-            boolean trustAll = !given && side == Side.PEERS;
+            boolean trustAll = !given && side.equals(Side.PEERS);
             warnOfIgnoredConstraints(side, mutual, trustAll);
             return new Tls(
-                    given ? identity(certificate, side.prefix + "key-file") : selfSigned(side, all),
+                    given ? identity(certificate, side.key) : selfSigned(side, all),
                     trustAll ? Trust.insecureTrustAll() : trust(side, caFlag),
                     mutual,
                     protocols,
@@ -200,21 +212,20 @@ public record SecurityConfig(
         }
 
         private void warnOfIgnoredConstraints(Side side, boolean mutual, boolean trustAll) {
-            String caFlag = side.prefix + "trusted-ca-file";
+            Flag<String> caFlag = side.trustedCa;
             if (trustAll && flags.isSet(caFlag)) {
-                warnings.add("--" + caFlag + " has no effect together with --peer-auto-tls");
+                warnings.add(caFlag + " has no effect together with --peer-auto-tls");
             }
-            for (String constraint :
-                    List.of("cert-allowed-cn", "cert-allowed-hostname", "crl-file")) {
-                if ((!mutual || trustAll) && flags.isSet(side.qualifiedPrefix + constraint)) {
+            for (Flag<String> constraint :
+                    List.of(side.allowedNames, side.allowedHosts, side.revoked)) {
+                if ((!mutual || trustAll) && flags.isSet(constraint)) {
                     warnings.add(
-                            "--%s%s has no effect %s"
+                            "%s has no effect %s"
                                     .formatted(
-                                            side.qualifiedPrefix,
                                             constraint,
                                             trustAll
                                                     ? "together with --peer-auto-tls"
-                                                    : "without --"
+                                                    : "without "
                                                             + caFlag
                                                             + ": no certificate is requested from"
                                                             + " the other side"));
@@ -222,42 +233,41 @@ public record SecurityConfig(
             }
         }
 
-        private Identity identity(String certificate, String key) throws StartupException {
+        private Identity identity(Flag<String> certificate, Flag<String> key)
+                throws StartupException {
             try {
                 Identity identity = Identity.of(file(certificate), file(key));
                 FilePermissionCheck.check(file(key), "600", secure, warnings);
                 return identity;
             } catch (IOException unusable) {
-                throw unusable("--" + certificate, unusable);
+                throw unusable(certificate, unusable);
             }
         }
 
-        private X509ExtendedTrustManager trust(Side side, String caFlag) throws StartupException {
-            Role role = !secure ? Role.ANY : side == Side.PEERS ? Role.MEMBER : Role.CLIENT;
+        private X509ExtendedTrustManager trust(Side side, Flag<String> caFlag)
+                throws StartupException {
+            Role role = !secure ? Role.ANY : side.equals(Side.PEERS) ? Role.MEMBER : Role.CLIENT;
             Demands constraints =
-                    new Demands(
-                            flags.list(side.qualifiedPrefix + "cert-allowed-cn"),
-                            flags.list(side.qualifiedPrefix + "cert-allowed-hostname"),
-                            role);
-            String revoked = side.qualifiedPrefix + "crl-file";
+                    new Demands(flags.list(side.allowedNames), flags.list(side.allowedHosts), role);
+            Flag<String> revoked = side.revoked;
             try {
                 return Trust.of(
                         flags.isSet(caFlag) ? file(caFlag) : null,
                         flags.isSet(revoked) ? file(revoked) : null,
                         constraints);
             } catch (IOException unusable) {
-                throw unusable("--" + caFlag, unusable);
+                throw unusable(caFlag, unusable);
             }
         }
 
-        private Path file(String flag) throws StartupException {
+        private Path file(Flag<String> flag) throws StartupException {
             if (!flags.isSet(flag)) {
-                throw new StartupException("--" + flag + " is missing");
+                throw new StartupException(flag + " is missing");
             }
-            return ServerConfig.path(flag, flags.text(flag, ""));
+            return ServerConfig.path(flag.name(), flags.get(flag));
         }
 
-        private static StartupException unusable(String what, IOException cause) {
+        private static StartupException unusable(Flag<String> what, IOException cause) {
             return new StartupException(
                     what
                             + ": "
@@ -267,12 +277,13 @@ public record SecurityConfig(
 
         /** Adds the settings that only peer connections have. */
         PeerTls peerTls(Tls tls) throws StartupException {
-            boolean skipHostCheck = flags.isEnabled("peer-skip-client-san-verification") && !secure;
-            String clientCertFlag = "peer-client-cert-file";
+            boolean skipHostCheck =
+                    flags.get(ServerFlags.PEER_SKIP_CLIENT_SAN_VERIFICATION) && !secure;
+            Flag<String> clientCertFlag = ServerFlags.PEER_CLIENT_CERT_FILE;
             return new PeerTls(
                     tls.identity(),
                     flags.isSet(clientCertFlag)
-                            ? identity(clientCertFlag, "peer-client-key-file")
+                            ? identity(clientCertFlag, ServerFlags.PEER_CLIENT_KEY_FILE)
                             : tls.identity(),
                     tls.trust(),
                     tls.mutual(),
@@ -291,9 +302,11 @@ public record SecurityConfig(
 
         /** Returns the member's self-signed certificate, and creates or renews it if necessary. */
         private Identity selfSigned(Side side, List<MemberUrl> urls) throws StartupException {
-            int years = years();
+            long years = flags.get(ServerFlags.SELF_SIGNED_CERT_VALIDITY, warnings);
             Path folder =
-                    directory.resolve("fixtures").resolve(side == Side.PEERS ? "peer" : "client");
+                    directory
+                            .resolve("fixtures")
+                            .resolve(side.equals(Side.PEERS) ? "peer" : "client");
             Path certificate = folder.resolve("cert.pem");
             Path key = folder.resolve("key.pem");
             try {
@@ -309,25 +322,15 @@ public record SecurityConfig(
                         new ArrayList<>(urls.stream().map(MemberUrl::host).distinct().toList());
                 Authority.selfSigned(
                                 new Authority.Subject("jangada", hosts, true),
-                                Instant.now().plus(Duration.ofDays((long) years * DAYS_PER_YEAR)))
+                                Instant.now().plus(Duration.ofDays(years * DAYS_PER_YEAR)))
                         .write(certificate, key);
                 LOG.log(
                         Level.INFO,
                         "created a self-signed certificate for " + hosts + ": " + certificate);
                 return Identity.of(certificate, key);
             } catch (IOException failed) {
-                throw new StartupException("--" + side.prefix + "auto-tls: " + folder, failed);
+                throw new StartupException(side.autoTls + ": " + folder, failed);
             }
-        }
-
-        private int years() throws StartupException {
-            String name = "self-signed-cert-validity";
-            long years = new NumericFlags(flags, warnings).clamped(name, 1, 0, YEARS_MAX);
-            if (years == 0) {
-                throw new StartupException(
-                        "--" + name + " must be between 1 and " + YEARS_MAX + ", was 0");
-            }
-            return (int) years;
         }
     }
 }

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -113,16 +112,8 @@ public record ServerConfig(
         LogSettings log,
         List<String> warnings) {
 
-    /** The default of {@code --listen-client-urls} and {@code --advertise-client-urls}. */
-    static final String DEFAULT_CLIENT_URL = "http://localhost:2379";
-
     /** The same default as in etcd. */
     public static final long DEFAULT_QUOTA_BYTES = 2L << 30;
-
-    private static final String DEFAULT_CLUSTER = "default=http://localhost:2380";
-
-    private static final int PRIORITY_MAX = 1000;
-    private static final int ELECTION_MILLIS_MAX = 50_000;
 
     private static final int ELECTION_PER_HEARTBEAT_MIN = 5;
 
@@ -134,31 +125,31 @@ public record ServerConfig(
 
     /** Builds and validates the configuration that {@code flags} describe. */
     public static ServerConfig of(Flags flags, ExistingData data) throws StartupException {
-        String name = flags.text("name", "default");
-        List<MemberUrl> advertisePeers =
-                urls(flags, "initial-advertise-peer-urls", "http://localhost:2380");
-        String reads =
-                choice(flags, "linearizable-reads", "read-index", List.of("read-index", "lease"));
-        Path directory = path("data-dir", flags.text("data-dir", name + ".jangada"));
-        List<MemberUrl> listenPeers = urls(flags, "listen-peer-urls", "http://localhost:2380");
-        List<MemberUrl> listenClients = urls(flags, "listen-client-urls", DEFAULT_CLIENT_URL);
+        String name = flags.text(ServerFlags.NAME);
+        List<MemberUrl> advertisePeers = flags.get(ServerFlags.INITIAL_ADVERTISE_PEER_URLS);
+        String reads = flags.get(ServerFlags.LINEARIZABLE_READS);
+        Path directory =
+                path(
+                        ServerFlags.DATA_DIR.name(),
+                        flags.text(ServerFlags.DATA_DIR, name + ".jangada"));
+        List<MemberUrl> listenPeers = flags.get(ServerFlags.LISTEN_PEER_URLS);
+        List<MemberUrl> listenClients = flags.get(ServerFlags.LISTEN_CLIENT_URLS);
         List<MemberUrl> advertiseClients = readAdvertiseClientUrls(flags);
-        List<MemberUrl> metrics = urls(flags, "listen-metrics-urls");
+        List<MemberUrl> metrics = flags.get(ServerFlags.LISTEN_METRICS_URLS);
         HttpConfig web = HttpConfig.of(flags);
         List<MemberUrl> more = Stream.concat(metrics.stream(), web.urls().stream()).toList();
         boolean hasMember = data.hasMember(directory);
         List<String> warnings = initialWarnings(flags, hasMember);
-        NumericFlags numbers = new NumericFlags(flags, warnings);
+        ResourceFlags resources = new ResourceFlags(flags, warnings);
         InitialCluster cluster = cluster(flags, name, advertisePeers, hasMember, warnings);
         // Check first, because a self-signed certificate is written into the directory below.
         data.checkForeignData(flags, directory, warnings);
-        FilePermissionCheck.checkDataDirectory(directory, flags.isEnabled("secure"), warnings);
+        FilePermissionCheck.checkDataDirectory(directory, flags.get(ServerFlags.SECURE), warnings);
         SecurityConfig.Urls all =
                 new SecurityConfig.Urls(
                         listenClients, more, advertiseClients, listenPeers, advertisePeers);
-        long quota = numbers.quotaBytes();
-        int electionMillis =
-                (int) numbers.inRange("election-timeout", 1000, 1, ELECTION_MILLIS_MAX);
+        long quota = resources.quotaBytes();
+        int electionMillis = flags.get(ServerFlags.ELECTION_TIMEOUT, warnings).intValue();
         ServerConfig config =
                 new ServerConfig(
                         name,
@@ -169,35 +160,35 @@ public record ServerConfig(
                         advertiseClients,
                         cluster,
                         existing(flags, data, directory, cluster, warnings),
-                        flags.isEnabled("strict-reconfig-check", true),
-                        numbers.learnersMax(),
-                        (int) numbers.inRange("leader-priority", 0, 0, PRIORITY_MAX),
+                        flags.get(ServerFlags.STRICT_RECONFIG_CHECK),
+                        flags.get(ServerFlags.MAX_LEARNERS, warnings).intValue(),
+                        flags.get(ServerFlags.LEADER_PRIORITY, warnings).intValue(),
                         reads.equals("lease") ? ReadMode.LEASE : ReadMode.READ_INDEX,
-                        numbers.maxClusterVersion(),
-                        flags.isEnabled("force-new-cluster"),
-                        (int) numbers.inRange("heartbeat-interval", 100, 1, ELECTION_MILLIS_MAX),
+                        flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue(),
+                        flags.get(ServerFlags.FORCE_NEW_CLUSTER),
+                        flags.get(ServerFlags.HEARTBEAT_INTERVAL, warnings).intValue(),
                         electionMillis,
-                        snapshots(numbers),
-                        numbers.scrubInterval(),
+                        snapshots(flags, warnings),
+                        flags.get(ServerFlags.SCRUB_INTERVAL, warnings),
                         ConsistencyCheckFlags.read(flags, electionMillis, warnings),
-                        numbers.memoryBudgetBytes(
+                        resources.memoryBudgetBytes(
                                 HeapSizing.limitBytes(), HeapSizing.derivedHeapBytes() > 0),
                         quota == 0 ? DEFAULT_QUOTA_BYTES : quota,
                         quota != 0,
-                        (int) numbers.clamped("max-txn-ops", 128, 1, Integer.MAX_VALUE),
-                        numbers.requestBytesMax(Runtime.getRuntime().maxMemory()),
+                        flags.get(ServerFlags.MAX_TXN_OPS, warnings).intValue(),
+                        resources.requestBytesMax(Runtime.getRuntime().maxMemory()),
                         SecurityConfig.of(flags, directory, all, warnings),
-                        numbers.streamsMax(),
-                        numbers.keepaliveInterval(),
+                        flags.get(ServerFlags.MAX_CONCURRENT_STREAMS, warnings),
+                        flags.get(ServerFlags.GRPC_KEEPALIVE_INTERVAL, warnings),
                         web,
                         metrics,
-                        numbers.watchProgressInterval(),
-                        numbers.compaction(),
+                        flags.get(ServerFlags.WATCH_PROGRESS_NOTIFY_INTERVAL, warnings),
+                        resources.compaction(),
                         backupFormat(flags),
                         AuthTokenFlag.read(flags, warnings),
-                        numbers.tokenTtl(),
-                        numbers.bcryptCost(),
-                        userRate(numbers),
+                        Duration.ofSeconds(flags.get(ServerFlags.AUTH_TOKEN_TTL, warnings)),
+                        flags.get(ServerFlags.BCRYPT_COST, warnings).intValue(),
+                        userRate(flags, warnings),
                         hasExtensiveMetrics(flags, warnings),
                         LogSettings.of(flags),
                         List.copyOf(warnings));
@@ -256,7 +247,7 @@ public record ServerConfig(
             InitialCluster cluster,
             List<String> warnings)
             throws StartupException {
-        String state = choice(flags, "initial-cluster-state", "new", List.of("new", "existing"));
+        String state = flags.get(ServerFlags.INITIAL_CLUSTER_STATE);
         return state.equals("existing")
                 || data.hasMatchingMember(flags, directory, cluster, warnings);
     }
@@ -279,7 +270,7 @@ public record ServerConfig(
     }
 
     private static BackupFormat backupFormat(Flags flags) throws StartupException {
-        String name = choice(flags, "backup-format", "auto", BackupFormat.names());
+        String name = flags.get(ServerFlags.BACKUP_FORMAT);
         return Objects.requireNonNull(BackupFormat.named(name));
     }
 
@@ -290,13 +281,14 @@ public record ServerConfig(
             boolean hasMember,
             List<String> warnings)
             throws StartupException {
-        String token = flags.text("initial-cluster-token", "etcd-cluster");
-        String text = flags.text("initial-cluster", DEFAULT_CLUSTER);
+        String token = flags.text(ServerFlags.INITIAL_CLUSTER_TOKEN);
+        String text = flags.text(ServerFlags.INITIAL_CLUSTER);
         // For a member with a name, etcd cannot tell the default written out from an absent flag.
-        boolean isDefault = text.equals(DEFAULT_CLUSTER) && !name.equals("default");
-        if (flags.isSet("initial-cluster") && !isDefault) {
+        boolean isDefault =
+                text.equals(ServerFlags.INITIAL_CLUSTER.defaultValue()) && !name.equals("default");
+        if (flags.isSet(ServerFlags.INITIAL_CLUSTER) && !isDefault) {
             try {
-                return InitialCluster.parse("initial-cluster", text, token);
+                return InitialCluster.parse(ServerFlags.INITIAL_CLUSTER.name(), text, token);
             } catch (StartupException malformed) {
                 if (!hasMember) {
                     throw malformed;
@@ -309,7 +301,7 @@ public record ServerConfig(
 
     /** etcd takes any other value as basic. */
     private static boolean hasExtensiveMetrics(Flags flags, List<String> warnings) {
-        String text = flags.text("metrics", "basic");
+        String text = flags.text(ServerFlags.METRICS);
         boolean extensiveMetrics = text.equalsIgnoreCase("extensive");
         if (!extensiveMetrics && !text.equalsIgnoreCase("basic")) {
             warnings.add("--metrics " + text + " is neither basic nor extensive; using basic");
@@ -318,22 +310,19 @@ public record ServerConfig(
     }
 
     private static List<MemberUrl> readAdvertiseClientUrls(Flags flags) throws StartupException {
-        if (flags.isSet("listen-client-urls") && !flags.isSet("advertise-client-urls")) {
+        if (flags.isSet(ServerFlags.LISTEN_CLIENT_URLS)
+                && !flags.isSet(ServerFlags.ADVERTISE_CLIENT_URLS)) {
             throw new StartupException(
                     "--advertise-client-urls is required when --listen-client-urls is set");
         }
-        return urls(flags, "advertise-client-urls", DEFAULT_CLIENT_URL);
+        return flags.get(ServerFlags.ADVERTISE_CLIENT_URLS);
     }
 
-    /** Returns the URLs of the flag {@code name}, or an empty list if it is not set. */
-    static List<MemberUrl> urls(Flags flags, String name) throws StartupException {
-        return flags.isSet(name) ? urls(flags, name, "") : List.of();
-    }
-
-    private static UserRateLimiter.Rate userRate(NumericFlags numbers) throws StartupException {
+    private static UserRateLimiter.Rate userRate(Flags flags, List<String> warnings)
+            throws StartupException {
         return new UserRateLimiter.Rate(
-                numbers.inRange("user-requests-per-second", 0, 0, (1L << 32) - 1),
-                numbers.inRange("user-bytes-per-second", 0, 0, Long.MAX_VALUE));
+                flags.get(ServerFlags.USER_REQUESTS_PER_SECOND, warnings),
+                flags.get(ServerFlags.USER_BYTES_PER_SECOND, warnings));
     }
 
     public static Path path(String flag, String text) throws StartupException {
@@ -344,34 +333,16 @@ public record ServerConfig(
         }
     }
 
-    private static List<MemberUrl> urls(Flags flags, String name, String fallback)
+    private static SnapshotPolicy snapshots(Flags flags, List<String> warnings)
             throws StartupException {
-        List<MemberUrl> urls = MemberUrl.parseList(name, flags.text(name, fallback));
-        // Templates repeat a URL when the address of the host is the loopback address.
-        return name.startsWith("listen-") ? urls.stream().distinct().toList() : urls;
-    }
-
-    private static SnapshotPolicy snapshots(NumericFlags numbers) throws StartupException {
         SnapshotPolicy defaults = SnapshotPolicy.DEFAULT;
-        long entries = numbers.clamped("snapshot-count", 0, 0, Long.MAX_VALUE);
         return new SnapshotPolicy(
-                numbers.inRange("snapshot-bytes", defaults.bytes(), 1, Long.MAX_VALUE),
-                entries == 0 ? defaults.entries() : entries,
+                flags.get(ServerFlags.SNAPSHOT_BYTES, warnings),
+                flags.get(ServerFlags.SNAPSHOT_COUNT, warnings),
                 defaults.time(),
                 defaults.keepBytes(),
-                numbers.clamped(
-                        "snapshot-catchup-entries", defaults.keepEntries(), 0, Long.MAX_VALUE),
+                flags.get(ServerFlags.SNAPSHOT_CATCHUP_ENTRIES, warnings),
                 defaults.bytesPerSecond(),
                 defaults.fetchTimeout());
-    }
-
-    static String choice(Flags flags, String name, String fallback, List<String> choices)
-            throws StartupException {
-        String text = flags.text(name, fallback).toLowerCase(Locale.ROOT);
-        if (!choices.contains(text)) {
-            throw new StartupException(
-                    "--" + name + ": \"" + text + "\" is not one of " + String.join(", ", choices));
-        }
-        return text;
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Addresses;
@@ -302,13 +303,13 @@ public record ClusterBootstrap(
     /** Whether the name and the cluster token in {@code flags}, if given, match this record. */
     boolean matchesFlags(Flags flags) throws StartupException {
         String own = names().getOrDefault(memberId, "");
-        if (!flags.text("name", own).equals(own)) {
+        if (!flags.text(ServerFlags.NAME, own).equals(own)) {
             return false;
         }
-        if (!flags.isSet("initial-cluster-token")) {
+        if (!flags.isSet(ServerFlags.INITIAL_CLUSTER_TOKEN)) {
             return true;
         }
-        String token = flags.text("initial-cluster-token", "");
+        String token = flags.text(ServerFlags.INITIAL_CLUSTER_TOKEN);
         InitialCluster fromFlags = InitialCluster.parse("initial-cluster", initialCluster, token);
         return fromFlags.withRestoreDigest(restoreDigest).clusterId() == clusterId;
     }

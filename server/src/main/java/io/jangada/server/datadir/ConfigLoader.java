@@ -4,6 +4,7 @@ import io.jangada.server.config.ExistingData;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ public final class ConfigLoader implements ExistingData {
         if (bootstrap == null || !bootstrap.matchesFlags(flags)) {
             return false;
         }
-        if (flags.isSet("initial-cluster")
+        if (flags.isSet(ServerFlags.INITIAL_CLUSTER)
                 && bootstrap.mode() == ClusterBootstrap.Mode.BEGUN
                 && !cluster.toString().equals(bootstrap.initialCluster())) {
             warnings.add(

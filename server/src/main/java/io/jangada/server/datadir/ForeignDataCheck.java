@@ -8,6 +8,7 @@ import io.jangada.server.backup.BackupFile;
 import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,8 @@ public final class ForeignDataCheck {
         boolean hasOwnData = hasOwnData(dataDir) && !Files.isDirectory(member.resolve("wal"));
         String etcd = describeEtcd("--data-dir " + dataDir, dataDir);
         boolean etcdInDataDir = etcd != null;
-        if (etcd == null && flags.isSet("wal-dir")) {
-            Path walDir = ServerConfig.path("wal-dir", flags.text("wal-dir", ""));
+        if (etcd == null && flags.isSet(ServerFlags.WAL_DIR)) {
+            Path walDir = ServerConfig.path("wal-dir", flags.text(ServerFlags.WAL_DIR));
             etcd = hasOwnData && !Files.isReadable(walDir) ? null : describeWalDir(walDir);
         }
         if (hasOwnData) {
@@ -66,10 +67,10 @@ public final class ForeignDataCheck {
                     etcd + ". " + MigrationAdvice.of(flags, target, findEtcdDatabase(dataDir)));
         }
         refuseJournal(dataDir, "Give the server a --data-dir of its own");
-        if (flags.isSet("data-dir")) {
+        if (flags.isSet(ServerFlags.DATA_DIR)) {
             return; // The name then need not be a valid file name.
         }
-        Path etcdDefault = Path.of(flags.text("name", "default") + ".etcd");
+        Path etcdDefault = Path.of(flags.text(ServerFlags.NAME) + ".etcd");
         if (Files.isDirectory(etcdDefault)) {
             warnings.add(
                     "%s looks like etcd's default data directory; this member starts empty in %s"

@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.server.config.Flags;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcdfile.EtcdMembers;
 
@@ -17,7 +18,6 @@ import java.util.stream.Collectors;
 /** The commands that move a member from etcd, for a server that was started on etcd's files. */
 final class MigrationAdvice {
     private static final Pattern SAFE_IN_SHELL = Pattern.compile("[\\w@%+=:,./-]+");
-    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
     private static final String SNAPSHOT = "etcd-snapshot.db";
 
     private MigrationAdvice() {}
@@ -29,12 +29,14 @@ final class MigrationAdvice {
      * @param database etcd's {@code member/snap/db}, if it was found
      */
     static String of(Flags flags, Path target, @Nullable Path database) {
-        String name = flags.text("name", "default");
-        String peerUrls = flags.text("initial-advertise-peer-urls", DEFAULT_PEER_URL);
-        String cluster = flags.text("initial-cluster", entries(name, List.of(peerUrls.split(","))));
+        String name = flags.text(ServerFlags.NAME);
+        String peerUrls = flags.text(ServerFlags.INITIAL_ADVERTISE_PEER_URLS);
+        String cluster =
+                flags.text(
+                        ServerFlags.INITIAL_CLUSTER, entries(name, List.of(peerUrls.split(","))));
         // etcd's own record is better: --initial-cluster lacks the members that were added later.
         Map<String, List<String>> members = readMembers(database);
-        if (members.size() == 1 && !flags.isSet("name")) {
+        if (members.size() == 1 && !flags.isSet(ServerFlags.NAME)) {
             name = members.keySet().iterator().next();
         }
         List<String> ownUrls = members.get(name);
@@ -54,16 +56,16 @@ final class MigrationAdvice {
                 .formatted(
                         steps,
                         quote(target.toString()),
-                        flags.isSet("wal-dir") ? " and without --wal-dir" : "");
+                        flags.isSet(ServerFlags.WAL_DIR) ? " and without --wal-dir" : "");
     }
 
     /** Returns the advice for a backup that was copied to etcd's {@code member/snap/db}. */
     static String ofCopiedBackup(Flags flags, Path dataDir, Path backup) throws StartupException {
-        String name = flags.text("name", "default");
-        String peerUrls = flags.text("initial-advertise-peer-urls", DEFAULT_PEER_URL);
+        String name = flags.text(ServerFlags.NAME);
+        String peerUrls = flags.text(ServerFlags.INITIAL_ADVERTISE_PEER_URLS);
         String alone = entries(name, List.of(peerUrls.split(",")));
-        boolean forced = flags.isEnabled("force-new-cluster");
-        String cluster = forced ? alone : flags.text("initial-cluster", alone);
+        boolean forced = flags.get(ServerFlags.FORCE_NEW_CLUSTER);
+        String cluster = forced ? alone : flags.text(ServerFlags.INITIAL_CLUSTER, alone);
         Path target = beside(dataDir);
         return "%s is not read at a start. To restore it, run `jangada snapshot restore %s --skip-hash-check %s`, do likewise on any other member that the command lists, and start this server with --data-dir %s"
                 .formatted(
@@ -78,9 +80,9 @@ final class MigrationAdvice {
         List<String> options = new ArrayList<>(List.of("--data-dir", target.toString()));
         options.addAll(List.of("--name", name, "--initial-cluster", cluster));
         options.addAll(List.of("--initial-advertise-peer-urls", peerUrls));
-        if (flags.isSet("initial-cluster-token")) {
+        if (flags.isSet(ServerFlags.INITIAL_CLUSTER_TOKEN)) {
             options.add("--initial-cluster-token");
-            options.add(flags.text("initial-cluster-token", ""));
+            options.add(flags.text(ServerFlags.INITIAL_CLUSTER_TOKEN));
         }
         return options.stream().map(MigrationAdvice::quote).collect(Collectors.joining(" "));
     }
@@ -93,7 +95,10 @@ final class MigrationAdvice {
 
     /** The databases of several members differ, and all must be restored from the same file. */
     private static String fromSnapshot(Flags flags, String options) {
-        List<String> clientUrls = flags.list("advertise-client-urls");
+        List<String> clientUrls =
+                flags.isSet(ServerFlags.ADVERTISE_CLIENT_URLS)
+                        ? flags.list(ServerFlags.ADVERTISE_CLIENT_URLS)
+                        : List.of();
         String endpoint =
                 clientUrls.isEmpty() ? "" : " --endpoints " + quote(clientUrls.getFirst());
         return ("To migrate, start etcd again, stop its clients, run `etcdctl%s snapshot save %s`"

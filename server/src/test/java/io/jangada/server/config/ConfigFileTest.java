@@ -81,7 +81,7 @@ final class ConfigFileTest {
                     """)
     void readsValue(String text, String flag, String expected) throws Exception {
         Flags flags = read(text);
-        assertThat(flags.text(flag, "")).isEqualTo(expected);
+        assertThat(flags.values().getOrDefault(flag, "")).isEqualTo(expected);
         assertThat(flags.warnings()).isEmpty();
         assertThat(flags.notUnderstood()).isEmpty();
     }
@@ -101,7 +101,7 @@ final class ConfigFileTest {
     void readsValueAndWarns(String text, String flag, String expected, String warning)
             throws Exception {
         Flags flags = read(text);
-        assertThat(flags.text(flag, "")).isEqualTo(expected);
+        assertThat(flags.values().getOrDefault(flag, "")).isEqualTo(expected);
         assertThat(flags.warnings()).singleElement().asString().contains(warning);
         assertThat(flags.notUnderstood()).isEmpty();
     }
@@ -135,7 +135,7 @@ final class ConfigFileTest {
 
     @Test
     void keepsATabInsideAValueAndRefusesOneThatIndents() throws Exception {
-        assertThat(read("name:\t'a\tb'\t;\t;data-dir: d").text("name", "")).isEqualTo("a\tb");
+        assertThat(read("name:\t'a\tb'\t;\t;data-dir: d").text(ServerFlags.NAME)).isEqualTo("a\tb");
         assertThatThrownBy(() -> read("client-transport-security:;\tclient-cert-auth: true"))
                 .hasMessageContaining("is not YAML")
                 .hasMessageContaining("line 2");
@@ -144,7 +144,8 @@ final class ConfigFileTest {
     @Test
     void keepsACommaInsideAnAllowedCommonName() throws Exception {
         Flags flags = read("peer-transport-security: {allowed-cn: ['Acme, Inc.', db]}");
-        assertThat(flags.list("peer-cert-allowed-cn")).containsExactly("Acme, Inc.", "db");
+        assertThat(flags.list(ServerFlags.PEER_CERT_ALLOWED_CN))
+                .containsExactly("Acme, Inc.", "db");
     }
 
     @Test
@@ -155,7 +156,7 @@ final class ConfigFileTest {
         }
         // The repeated key is reported each time that its mapping is resolved.
         Flags flags = read(text.toString().replace("{name: a}", "{name: a, name: b}") + "<<: *m24");
-        assertThat(flags.text("name", "")).isEqualTo("b");
+        assertThat(flags.text(ServerFlags.NAME)).isEqualTo("b");
         assertThat(flags.warnings()).hasSize(1);
     }
 

@@ -26,7 +26,7 @@ final class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/configuration.md");
     private static final String UPDATE_PROPERTY = "jangada.updateConfigurationPage";
     private static final String MARKER =
-            "<!-- Everything below is generated from KnownFlags.java by ConfigurationPageTest."
+            "<!-- Everything below is generated from ServerFlags.java by ConfigurationPageTest."
                     + " -->\n";
 
     /** Flags whose documented default is a description and not a value. */
@@ -58,11 +58,11 @@ final class ConfigurationPageTest {
     @Test
     void documentedDefaultsGiveTheDefaultConfiguration() throws StartupException {
         List<String> arguments = new ArrayList<>();
-        for (KnownFlags.Flag flag : supportedFlags()) {
-            if (!flag.defaultValue().isEmpty() && !DESCRIBED_DEFAULTS.contains(flag.name())) {
+        for (Flag<?> flag : supportedFlags()) {
+            if (!flag.shownDefault().isEmpty() && !DESCRIBED_DEFAULTS.contains(flag.name())) {
                 // A remark may follow the value.
                 arguments.add(
-                        "--" + flag.name() + "=" + flag.defaultValue().replaceFirst("[,;] .*", ""));
+                        "--" + flag.name() + "=" + flag.shownDefault().replaceFirst("[,;] .*", ""));
             }
         }
 
@@ -85,25 +85,25 @@ final class ConfigurationPageTest {
             }
         }
         assertThat(supportedFlags())
-                .extracting(KnownFlags.Flag::name)
+                .extracting(Flag::name)
                 .allMatch(name -> sources.indexOf("-" + name) >= 0);
     }
 
-    private static List<KnownFlags.Flag> supportedFlags() {
-        return KnownFlags.SUPPORTED.stream().flatMap(group -> group.flags().stream()).toList();
+    private static List<Flag<?>> supportedFlags() {
+        return ServerFlags.GROUPS.stream().flatMap(group -> group.flags().stream()).toList();
     }
 
     private static String reference() {
         StringBuilder text = new StringBuilder();
-        for (KnownFlags.Group group : KnownFlags.SUPPORTED) {
+        for (ServerFlags.Group group : ServerFlags.GROUPS) {
             text.append("\n### ").append(group.title()).append("\n\n");
             text.append("| flag | default | description |\n|---|---|---|\n");
-            for (KnownFlags.Flag flag : group.flags()) {
-                String value = flag.isSwitch() ? "" : " " + flag.value();
+            for (Flag<?> flag : group.flags()) {
+                String value = flag.isSwitch() ? "" : " " + flag.placeholder();
                 text.append(
                         row(
                                 "`--" + flag.name() + value + "`",
-                                markdown(flag.defaultValue()),
+                                markdown(flag.shownDefault()),
                                 markdown(flag.description())));
             }
         }

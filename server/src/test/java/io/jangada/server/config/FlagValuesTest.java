@@ -186,7 +186,7 @@ final class FlagValuesTest {
         Path file = Files.writeString(folder.resolve("etcd.yml"), "name: a");
         Flags flags =
                 Flags.read(List.of("--config-file="), Map.of("ETCD_CONFIG_FILE", file.toString()));
-        assertThat(flags.text("name", "")).isEqualTo("a");
+        assertThat(flags.text(ServerFlags.NAME)).isEqualTo("a");
     }
 
     @Test

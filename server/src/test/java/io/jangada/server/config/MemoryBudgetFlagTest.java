@@ -19,7 +19,7 @@ final class MemoryBudgetFlagTest {
 
     private long budget(long value, long limitMiB, boolean isHeapDerived) throws StartupException {
         Flags flags = Flags.read(List.of(), Map.of("ETCD_MEMORY_BUDGET_BYTES", "" + value));
-        return new NumericFlags(flags, warnings).memoryBudgetBytes(limitMiB << 20, isHeapDerived);
+        return new ResourceFlags(flags, warnings).memoryBudgetBytes(limitMiB << 20, isHeapDerived);
     }
 
     @Test

@@ -16,7 +16,7 @@ final class RequestSizeFlagTest {
 
     private int limit(String value, long heapMiB) throws StartupException {
         Flags flags = Flags.read(List.of("--max-request-bytes=" + value), Map.of());
-        return new NumericFlags(flags, warnings).requestBytesMax(heapMiB << 20);
+        return new ResourceFlags(flags, warnings).requestBytesMax(heapMiB << 20);
     }
 
     @Test

@@ -335,7 +335,7 @@ final class ServerConfigTest {
         Map<String, String> environment =
                 Map.of("ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s");
         Flags flags = Flags.read(arguments, environment);
-        assertThat(flags.isEnabled("peer-skip-client-san-verification")).isTrue();
+        assertThat(flags.get(ServerFlags.PEER_SKIP_CLIENT_SAN_VERIFICATION)).isTrue();
         ServerConfig config = ConfigLoader.load(flags);
         assertThat(config.learnersMax()).isEqualTo(3);
         assertThat(config.snapshots().keepEntries()).isEqualTo(7);
@@ -414,13 +414,13 @@ final class ServerConfigTest {
         CommandResult help = CommandResult.run("server", "--help");
         assertThat(help.exit()).isZero();
         List<String> order = new ArrayList<>();
-        for (KnownFlags.Group group : KnownFlags.SUPPORTED) {
+        for (ServerFlags.Group group : ServerFlags.GROUPS) {
             order.add("\n\n" + group.title() + "\n");
             group.flags()
                     .forEach(flag ->
                             order.add("  --" + flag.name() + (flag.isSwitch() ? "[=" : " ")));
         }
-        assertThat(KnownFlags.SUPPORTED).hasSizeGreaterThan(4);
+        assertThat(ServerFlags.GROUPS).hasSizeGreaterThan(4);
         assertThat(help.out()).containsSubsequence(order);
     }
 }
