@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
@@ -25,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -78,7 +80,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final Duration stateMachineTimeout;
     private final Duration closeTimeout;
     private final long electionTimeoutNanos;
-    private final MembershipChanger changer;
+    private final MembershipRequests changer;
     private final TransferForwarder transfers;
     private final BackupSource backups;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -113,7 +115,7 @@ public final class RaftNode<R> implements AutoCloseable {
         this.urls = settings.urls();
         this.requestTimeout = Duration.ofNanos(config.requestTimeout());
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
-        this.changer = new MembershipChanger(node, transport, events, gate, electionTimeoutNanos);
+        this.changer = new MembershipRequests(node, transport, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
         transport.setRequestHandler(transfers::answer);
         this.backups =
@@ -311,7 +313,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * @param address {@code host:port}, at which the other members reach the new one
      */
     public CompletableFuture<Membership> addMember(long id, String address, Duration timeout) {
-        return change(new MembershipChange.Add(memberId(id), url(address), true), timeout);
+        return change(new MembershipChange.Add(memberId(id), urls(address), true), timeout);
     }
 
     /**
@@ -319,7 +321,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * the change is committed, whether or not the learner is running.
      */
     public CompletableFuture<Membership> addLearner(long id, String address) {
-        return change(new MembershipChange.Add(memberId(id), url(address), false), requestTimeout);
+        return change(new MembershipChange.Add(memberId(id), urls(address), false), requestTimeout);
     }
 
     /** Like {@link #promoteLearner(long, Duration)}, for at most one minute. */
@@ -329,7 +331,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Makes a learner a voter once it has caught up, as {@link #addMember} does. */
     public CompletableFuture<Membership> promoteLearner(long id, Duration timeout) {
-        return change(new MembershipChange.Promote(memberId(id)), timeout);
+        return change(new MembershipChange.Promote(memberId(id), false), timeout);
     }
 
     /**
@@ -345,7 +347,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * at the new address afterwards; the others must form a majority meanwhile.
      */
     public CompletableFuture<Membership> changeAddress(long id, String address) {
-        return change(new MembershipChange.Move(memberId(id), url(address)), requestTimeout);
+        return change(new MembershipChange.Move(memberId(id), urls(address)), requestTimeout);
     }
 
     /**
@@ -368,8 +370,8 @@ public final class RaftNode<R> implements AutoCloseable {
         return Arguments.requireId("id", id);
     }
 
-    private String url(String address) {
-        return urls.toUrl("the address", PeerUrls.requirePeerAddress("address", address));
+    private List<String> urls(String address) {
+        return List.of(urls.toUrl("the address", PeerUrls.requirePeerAddress("address", address)));
     }
 
     /** Returns the latest membership that this member knows to be committed. */

@@ -96,10 +96,10 @@ final class TransferForwarder {
 
     private static void checkTarget(Members members, ServerId leader, @Nullable ServerId to) {
         if (to == null && members.voters().size() == 1) {
-            throw MembershipChange.invalid(leader, "is the only voter");
+            throw MembershipRequests.invalid(leader, "is the only voter");
         }
         if (to != null && !members.voters().contains(to)) {
-            throw MembershipChange.invalid(to, "is not a voter");
+            throw MembershipRequests.invalid(to, "is not a voter");
         }
     }
 

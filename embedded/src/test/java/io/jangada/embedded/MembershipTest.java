@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Config;
 import io.jangada.node.FollowerStatus;
@@ -194,10 +195,11 @@ class MembershipTest extends ClusterTestBase {
                                 cluster.directory(2), config, new Counter(), _ -> lossy, events)) {
             node.addListener(events);
             RequestGate gate = new RequestGate(Runnable::run, () -> null);
-            MembershipChanger changer =
-                    new MembershipChanger(
+            MembershipRequests changer =
+                    new MembershipRequests(
                             node, null, events, gate, Duration.ofMillis(50).toNanos());
-            MembershipChange add = new MembershipChange.Add(new ServerId(3), "http://c:1", false);
+            MembershipChange add =
+                    new MembershipChange.Add(new ServerId(3), List.of("http://c:1"), false);
 
             assertThat(changer.execute(add, TestCluster.PATIENCE).join().learners())
                     .containsExactly(2L, 3L);

@@ -13,16 +13,23 @@ import io.jangada.api.etcdserverpb.MemberRemoveRequest;
 import io.jangada.api.etcdserverpb.MemberRemoveResponse;
 import io.jangada.api.etcdserverpb.MemberUpdateRequest;
 import io.jangada.api.etcdserverpb.MemberUpdateResponse;
+import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.kv.Result;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.EtcdIds;
 import io.jangada.server.etcd.state.MemberView;
+import io.jangada.transport.Address;
+import io.jangada.transport.Addresses;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** etcd's Cluster service: lists, adds, removes, updates and promotes members. */
@@ -39,14 +46,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> out) {
-        List<String> urls = MemberChange.normalizeUrls(request.getPeerURLsList());
+        List<String> urls = normalizeUrls(request.getPeerURLsList());
         if (urls.isEmpty()) {
             out.onError(EtcdError.BAD_URLS.exception());
             return;
         }
-        MemberChange.Add add = MemberChange.Add.create(Instant.now(), urls, request.getIsLearner());
+        ServerId id = newMemberId(Instant.now(), urls);
         change(
-                add,
+                new MembershipChange.Add(id, urls, !request.getIsLearner()),
                 out,
                 configuration -> {
                     List<Member> all = members(configuration);
@@ -54,7 +61,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                             .setHeader(executor.header(0))
                             .setMember(
                                     all.stream()
-                                            .filter(one -> one.getID() == add.id().value())
+                                            .filter(one -> one.getID() == id.value())
                                             .findAny()
                                             .orElseThrow())
                             .addAllMembers(all)
@@ -70,7 +77,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             return;
         }
         change(
-                new MemberChange.Remove(new ServerId(request.getID())),
+                new MembershipChange.Remove(new ServerId(request.getID())),
                 out,
                 configuration ->
                         MemberRemoveResponse.newBuilder()
@@ -82,7 +89,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberUpdate(
             MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> out) {
-        List<String> urls = MemberChange.normalizeUrls(request.getPeerURLsList());
+        List<String> urls = normalizeUrls(request.getPeerURLsList());
         if (urls.isEmpty()) {
             out.onError(EtcdError.BAD_URLS.exception());
             return;
@@ -92,7 +99,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             return;
         }
         change(
-                new MemberChange.Update(new ServerId(request.getID()), urls),
+                new MembershipChange.Move(new ServerId(request.getID()), urls),
                 out,
                 configuration ->
                         MemberUpdateResponse.newBuilder()
@@ -109,7 +116,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             return;
         }
         change(
-                new MemberChange.Promote(new ServerId(request.getID())),
+                new MembershipChange.Promote(new ServerId(request.getID()), true),
                 out,
                 configuration ->
                         MemberPromoteResponse.newBuilder()
@@ -118,20 +125,41 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                                 .build());
     }
 
-    <T> void change(MemberChange change, StreamObserver<T> out, Function<Members, T> toResponse) {
-        CallContext call = CallContext.current();
+    <T> void change(
+            MembershipChange change, StreamObserver<T> out, Function<Members, T> toResponse) {
+        Executor eventLoop = CallContext.current().eventLoop();
         memberChanges.execute(
                 change,
-                (configuration, refusal) ->
-                        call.eventLoop()
-                                .execute(() -> {
-                                    if (configuration != null) {
-                                        out.onNext(toResponse.apply(configuration));
-                                        out.onCompleted();
-                                    } else {
-                                        out.onError(refusal.exception());
-                                    }
-                                }));
+                configuration ->
+                        eventLoop.execute(() -> {
+                            out.onNext(toResponse.apply(configuration));
+                            out.onCompleted();
+                        }),
+                refusal -> eventLoop.execute(() -> out.onError(refusal.exception())));
+    }
+
+    /**
+     * Derives the member ID from {@code peerUrls} and the time. Whole seconds, which etcd uses,
+     * would give a member that is removed and at once added again its removed ID.
+     */
+    static ServerId newMemberId(Instant time, List<String> peerUrls) {
+        String seed = String.join("", peerUrls) + time;
+        return new ServerId(EtcdIds.of(seed.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /**
+     * Returns the URLs sorted, as etcd stores them. Returns an empty list if there are too many, or
+     * if one is not {@code http://host:port} or {@code https://host:port}.
+     */
+    static List<String> normalizeUrls(List<String> texts) {
+        List<String> urls = texts.stream().map(String::strip).sorted().distinct().toList();
+        boolean valid =
+                urls.size() <= Addresses.URLS_MAX && urls.stream().allMatch(ClusterService::isUrl);
+        return valid ? urls : List.of();
+    }
+
+    private static boolean isUrl(String text) {
+        return Bytes.utf8(text).size() <= Addresses.URL_BYTES_MAX && Address.of(text) != null;
     }
 
     @Override

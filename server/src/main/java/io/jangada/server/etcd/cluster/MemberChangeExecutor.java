@@ -1,5 +1,8 @@
 package io.jangada.server.etcd.cluster;
 
+import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.embedded.internal.membership.MembershipChanger;
+import io.jangada.embedded.internal.membership.MembershipChanger.Attempt;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
@@ -7,18 +10,16 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/**
- * Carries out a membership change: reads the configuration, proposes the next one, and starts over
- * if the outcome is unknown. A change names its target state, so a retry never applies it twice.
- */
+/** Runs the library's {@link MembershipChanger} with etcd's rules and errors. */
 public final class MemberChangeExecutor {
     private static final long RETRY_MILLIS = 50;
 
@@ -36,74 +37,83 @@ public final class MemberChangeExecutor {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /**
-     * Starts a change. {@code callback} receives the resulting configuration, or null and an error.
-     * The error is meaningless if there is a configuration.
-     */
-    void execute(MemberChange change, BiConsumer<@Nullable Members, EtcdError> callback) {
-        new ChangeAttempt(change, System.nanoTime() + timeoutNanos, callback).readConfiguration();
+    /** Starts a change. {@code onChanged} receives the resulting configuration. */
+    void execute(
+            MembershipChange change, Consumer<Members> onChanged, Consumer<EtcdError> onError) {
+        new Execution(change, onChanged, onError).attempt();
     }
 
-    private final class ChangeAttempt {
-        private final MemberChange change;
-        private final long deadlineNanos;
-        private final BiConsumer<@Nullable Members, EtcdError> callback;
-        private boolean proposed;
+    private final class Execution implements MembershipChanger.Rules<EtcdError> {
+        private final long deadlineNanos = System.nanoTime() + timeoutNanos;
+        private final MembershipChange change;
+        private final Consumer<Members> onChanged;
+        private final Consumer<EtcdError> onError;
+        private final MembershipChanger<EtcdError> changer;
 
-        ChangeAttempt(
-                MemberChange change,
-                long deadlineNanos,
-                BiConsumer<@Nullable Members, EtcdError> callback) {
+        Execution(
+                MembershipChange change, Consumer<Members> onChanged, Consumer<EtcdError> onError) {
             this.change = change;
-            this.deadlineNanos = deadlineNanos;
-            this.callback = callback;
+            this.onChanged = onChanged;
+            this.onError = onError;
+            this.changer = new MembershipChanger<>(change, this);
         }
 
-        void readConfiguration() {
-            replica.read(outcome -> {
-                switch (outcome) {
-                    case ReadOutcome.Ready _ -> propose(replica.memberView().members());
-                    // An earlier attempt may have taken effect, so the client must not repeat it.
-                    case ReadOutcome.Refused(Reason reason) ->
-                            callback.accept(
-                                    null,
-                                    proposed && reason == Reason.BEHIND
-                                            ? EtcdError.TIMED_OUT
-                                            : EtcdError.of(reason));
-                }
-            });
+        void attempt() {
+            CompletableFuture<?> _ = changer.attempt(() -> {}).thenAccept(this::onAttemptEnded);
         }
 
-        private void propose(Members current) {
-            if (proposed && change.isDone(current, replica.memberView())) {
-                callback.accept(current, EtcdError.TIMED_OUT);
-                return;
+        @Override
+        public CompletableFuture<ReadOutcome> read() {
+            CompletableFuture<ReadOutcome> outcome = new CompletableFuture<>();
+            replica.read(outcome::complete);
+            return outcome;
+        }
+
+        @Override
+        public Members members() {
+            return replica.memberView().members();
+        }
+
+        @Override
+        public Addresses addresses(Members members) {
+            return replica.memberView().addresses(members);
+        }
+
+        @Override
+        public boolean acceptsRepeat() {
+            return false;
+        }
+
+        @Override
+        public @Nullable EtcdError validate(Members current) {
+            return validator.validate(change, current);
+        }
+
+        @Override
+        public CompletableFuture<ChangeOutcome> propose(Members current, Members next) {
+            return replica.changeMembers(current, next);
+        }
+
+        private void onAttemptEnded(Attempt<EtcdError> attempt) {
+            switch (attempt) {
+                case Attempt.Changed(Members next) -> onChanged.accept(next);
+                case Attempt.InEffect(Members current) -> onChanged.accept(current);
+                case Attempt.Invalid(EtcdError violation) -> onError.accept(violation);
+                // An earlier attempt may have taken effect, so the client must not repeat it.
+                case Attempt.Unread(Reason why, boolean proposed) ->
+                        onError.accept(
+                                proposed && why == Reason.BEHIND
+                                        ? EtcdError.TIMED_OUT
+                                        : EtcdError.of(why));
+                case Attempt.Refused(Refusal why) -> onRejected(why);
+                case Attempt.Unknown(Reason why) -> retry(EtcdError.of(why));
             }
-            EtcdError refusal = validator.validate(change, current);
-            if (refusal != null) {
-                callback.accept(null, refusal);
-                return;
-            }
-            proposed = true;
-            Members next = change.applyTo(current, replica.memberView());
-            CompletableFuture<?> _ =
-                    replica.changeMembers(current, next)
-                            .thenAccept(outcome -> {
-                                switch (outcome) {
-                                    case ChangeOutcome.Changed _ ->
-                                            callback.accept(next, EtcdError.TIMED_OUT);
-                                    case ChangeOutcome.Refused(Refusal reason) ->
-                                            onRejected(reason);
-                                    case ChangeOutcome.Unknown(Reason reason) ->
-                                            retry(EtcdError.of(reason));
-                                }
-                            });
         }
 
         private void onRejected(Refusal reason) {
             switch (reason) {
-                case NOT_CAUGHT_UP -> callback.accept(null, EtcdError.LEARNER_NOT_READY);
-                case BAD_CONFIGURATION -> callback.accept(null, EtcdError.TOO_MANY_MEMBERS);
+                case NOT_CAUGHT_UP -> onError.accept(EtcdError.LEARNER_NOT_READY);
+                case BAD_CONFIGURATION -> onError.accept(EtcdError.TOO_MANY_MEMBERS);
                 case CHANGE_UNDER_WAY,
                         CONFIGURATION_CHANGED,
                         TRANSFERRING,
@@ -119,11 +129,11 @@ public final class MemberChangeExecutor {
         /** Retries after a pause, or fails with {@code error} if the deadline has passed. */
         private void retry(EtcdError error) {
             if (System.nanoTime() - deadlineNanos >= 0) {
-                callback.accept(null, error);
+                onError.accept(error);
                 return;
             }
             Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            later.execute(this::readConfiguration);
+            later.execute(this::attempt);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.server.etcd.cluster;
 
-import io.jangada.node.boot.Readmission;
-import io.jangada.node.boot.Readmissions;
+import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.EtcdError;
@@ -47,71 +47,46 @@ public final class MemberChangeValidator {
      * Returns the error for {@code change} in the configuration {@code current}, or null if the
      * change is allowed.
      */
-    @Nullable EtcdError validate(MemberChange change, Members current) {
+    @Nullable EtcdError validate(MembershipChange change, Members current) {
         List<MemberView.MemberInfo> all = memberView.entries(current);
         List<MemberView.MemberInfo> voting =
                 all.stream().filter(MemberView.MemberInfo::voting).toList();
         MemberView.MemberInfo member =
                 all.stream().filter(each -> each.id().equals(change.id())).findAny().orElse(null);
+        EtcdError conflict =
+                switch (change.findConflict(current, memberView::addresses)) {
+                    case Conflict.NotAMember _ -> EtcdError.MEMBER_NOT_FOUND;
+                    case Conflict.UrlTaken _ -> EtcdError.PEER_URLS_EXIST;
+                    case Conflict.Overtaken _ -> EtcdError.MEMBER_EXISTS;
+                    case null -> null;
+                };
         return switch (change) {
-            case MemberChange.Add add -> {
+            case MembershipChange.Add add -> {
                 EtcdError unsafe = strict ? checkQuorumAfterAdd(add, voting) : null;
-                yield unsafe == null ? checkConflicts(add, all) : unsafe;
-            }
-            case MemberChange.Remove _ -> {
-                if (member == null) {
-                    yield EtcdError.MEMBER_NOT_FOUND;
+                if (unsafe != null) {
+                    yield unsafe;
                 }
+                if (member != null) {
+                    yield EtcdError.MEMBER_EXISTS;
+                }
+                // A conflict takes precedence, so that a repeated add reports that the member
+                // exists.
+                boolean room = add.voter() || all.size() - voting.size() < learnersMax;
+                yield conflict != null || room ? conflict : EtcdError.TOO_MANY_LEARNERS;
+            }
+            case MembershipChange.Remove _ when member != null -> {
                 boolean last = member.voting() && voting.size() == 1;
                 yield strict || last ? checkQuorumAfterRemove(member, voting) : null;
             }
-            case MemberChange.Update(ServerId id, List<String> urls) ->
-                    member == null ? EtcdError.MEMBER_NOT_FOUND : checkPeerUrls(id, urls, all);
-            case MemberChange.Readmit(ServerId id, Readmission readmission) -> {
-                if (member == null) {
-                    yield EtcdError.MEMBER_NOT_FOUND;
-                }
-                // Two directories must never share a number.
-                Readmission last = Readmissions.of(current).get(id);
-                boolean overtaken =
-                        last != null
-                                && last.number() >= readmission.number()
-                                && !last.equals(readmission);
-                yield overtaken ? EtcdError.MEMBER_EXISTS : null;
-            }
-            case MemberChange.Promote _ -> {
-                if (member == null) {
-                    yield EtcdError.MEMBER_NOT_FOUND;
-                }
+            case MembershipChange.Promote _ when member != null -> {
                 if (member.voting()) {
                     yield EtcdError.NOT_A_LEARNER;
                 }
                 boolean enough = countStarted(voting) + 1 >= quorum(voting.size() + 1);
                 yield enough || !strict ? null : EtcdError.NOT_ENOUGH_STARTED;
             }
+            default -> conflict;
         };
-    }
-
-    private @Nullable EtcdError checkConflicts(
-            MemberChange.Add add, List<MemberView.MemberInfo> all) {
-        if (all.stream().anyMatch(each -> each.id().equals(add.id()))) {
-            return EtcdError.MEMBER_EXISTS;
-        }
-        // This error takes precedence, so that a repeated add reports that the member exists.
-        EtcdError urlConflict = checkPeerUrls(add.id(), add.peerUrls(), all);
-        long learners = all.stream().filter(each -> !each.voting()).count();
-        boolean room = !add.learner() || learners < learnersMax;
-        return urlConflict != null || room ? urlConflict : EtcdError.TOO_MANY_LEARNERS;
-    }
-
-    private static @Nullable EtcdError checkPeerUrls(
-            ServerId id, List<String> urls, List<MemberView.MemberInfo> all) {
-        return all.stream()
-                        .filter(each -> !each.id().equals(id))
-                        .flatMap(each -> each.peerUrls().stream())
-                        .anyMatch(urls::contains)
-                ? EtcdError.PEER_URLS_EXIST
-                : null;
     }
 
     /**
@@ -119,10 +94,10 @@ public final class MemberChangeValidator {
      * add a second.
      */
     private @Nullable EtcdError checkQuorumAfterAdd(
-            MemberChange.Add add, List<MemberView.MemberInfo> voting) {
+            MembershipChange.Add add, List<MemberView.MemberInfo> voting) {
         long started = countStarted(voting);
         boolean second = started == 1 && voting.size() == 1;
-        if (!add.learner() && !second && started < quorum(voting.size() + 1)) {
+        if (add.voter() && !second && started < quorum(voting.size() + 1)) {
             return EtcdError.NOT_ENOUGH_STARTED;
         }
         boolean enoughHealthy =

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
 import io.jangada.api.jangadapb.MemberReadmitResponse;
+import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.ReadmissionPlan;
@@ -49,7 +50,7 @@ public final class ReadmissionService extends AdminGrpc.AdminImplBase {
                                     .asRuntimeException());
             case ReadmissionPlan.Ready(var readmission) ->
                     cluster.change(
-                            new MemberChange.Readmit(id, readmission),
+                            new MembershipChange.Readmit(id, readmission),
                             out,
                             configuration ->
                                     MemberReadmitResponse.newBuilder()

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -60,7 +61,7 @@ final class MemberChangeValidatorTest {
         return new MemberView(() -> current, new MemberAttributes(names), Addresses.NONE);
     }
 
-    private @Nullable EtcdError validate(MemberChange change, Members current) {
+    private @Nullable EtcdError validate(MembershipChange change, Members current) {
         return new MemberChangeValidator(
                         memberView(current),
                         A,
@@ -70,12 +71,12 @@ final class MemberChangeValidatorTest {
                 .validate(change, current);
     }
 
-    private static MemberChange.Add add(ServerId id, boolean learner) {
-        return new MemberChange.Add(id, List.of(url(id)), learner);
+    private static MembershipChange.Add add(ServerId id, boolean learner) {
+        return new MembershipChange.Add(id, List.of(url(id)), !learner);
     }
 
-    private static MemberChange.Remove remove(ServerId id) {
-        return new MemberChange.Remove(id);
+    private static MembershipChange.Remove remove(ServerId id) {
+        return new MembershipChange.Remove(id);
     }
 
     private static final Members THREE = members(Set.of(A, B, C), Set.of());
@@ -133,11 +134,12 @@ final class MemberChangeValidatorTest {
     @Test
     void rejectsDuplicateIdOrPeerUrl() {
         assertThat(validate(add(C, false), THREE)).isEqualTo(EtcdError.MEMBER_EXISTS);
-        MemberChange.Add same = new MemberChange.Add(D, List.of("http://x:1", url(B)), false);
+        MembershipChange.Add same =
+                new MembershipChange.Add(D, List.of("http://x:1", url(B)), true);
         assertThat(validate(same, THREE)).isEqualTo(EtcdError.PEER_URLS_EXIST);
-        assertThat(validate(new MemberChange.Update(A, List.of(url(B))), THREE))
+        assertThat(validate(new MembershipChange.Move(A, List.of(url(B))), THREE))
                 .isEqualTo(EtcdError.PEER_URLS_EXIST);
-        assertThat(validate(new MemberChange.Update(A, List.of(url(A), url(D))), THREE)).isNull();
+        assertThat(validate(new MembershipChange.Move(A, List.of(url(A), url(D))), THREE)).isNull();
     }
 
     @Test
@@ -145,7 +147,7 @@ final class MemberChangeValidatorTest {
         Members learner = members(Set.of(A, B, C), Set.of(D));
         ServerId e = new ServerId(5);
         assertThat(validate(add(e, true), learner)).isEqualTo(EtcdError.TOO_MANY_LEARNERS);
-        MemberChange.Add again = new MemberChange.Add(e, List.of(url(D)), true);
+        MembershipChange.Add again = new MembershipChange.Add(e, List.of(url(D)), false);
         assertThat(validate(again, learner)).isEqualTo(EtcdError.PEER_URLS_EXIST);
         Members joins = members(Set.of(A, B, C), Set.of(D), Set.of(D));
         strict = false;
@@ -155,9 +157,9 @@ final class MemberChangeValidatorTest {
     @Test
     void unknownMemberIsNotFound() {
         assertThat(validate(remove(D), THREE)).isEqualTo(EtcdError.MEMBER_NOT_FOUND);
-        assertThat(validate(new MemberChange.Promote(D), THREE))
+        assertThat(validate(new MembershipChange.Promote(D, true), THREE))
                 .isEqualTo(EtcdError.MEMBER_NOT_FOUND);
-        assertThat(validate(new MemberChange.Update(D, List.of(url(D))), THREE))
+        assertThat(validate(new MembershipChange.Move(D, List.of(url(D))), THREE))
                 .isEqualTo(EtcdError.MEMBER_NOT_FOUND);
     }
 
@@ -185,37 +187,39 @@ final class MemberChangeValidatorTest {
     @Test
     void onlyLearnersArePromoted() {
         Members learner = members(Set.of(A, B, C), Set.of(D));
-        assertThat(validate(new MemberChange.Promote(D), learner)).isNull();
-        assertThat(validate(new MemberChange.Promote(B), learner))
+        assertThat(validate(new MembershipChange.Promote(D, true), learner)).isNull();
+        assertThat(validate(new MembershipChange.Promote(B, true), learner))
                 .isEqualTo(EtcdError.NOT_A_LEARNER);
         Members joins = members(Set.of(A, B, C), Set.of(D), Set.of(D));
-        assertThat(validate(new MemberChange.Promote(D), joins)).isEqualTo(EtcdError.NOT_A_LEARNER);
+        assertThat(validate(new MembershipChange.Promote(D, true), joins))
+                .isEqualTo(EtcdError.NOT_A_LEARNER);
         names.keySet().retainAll(Set.of(A));
-        assertThat(validate(new MemberChange.Promote(D), learner))
+        assertThat(validate(new MembershipChange.Promote(D, true), learner))
                 .isEqualTo(EtcdError.NOT_ENOUGH_STARTED);
-        assertThat(validate(new MemberChange.Promote(B), members(Set.of(A), Set.of(B)))).isNull();
+        assertThat(validate(new MembershipChange.Promote(B, true), members(Set.of(A), Set.of(B))))
+                .isNull();
     }
 
     @Test
     void changesProduceExpectedConfigurations() {
         MemberView memberView = memberView(THREE);
-        MemberChange add = add(D, false);
-        Members joins = add.applyTo(THREE, memberView);
+        MembershipChange add = add(D, false);
+        Members joins = add.applyTo(THREE, memberView::addresses);
         assertThat(joins).isEqualTo(members(Set.of(A, B, C), Set.of(D), Set.of(D)));
-        assertThat(add.isDone(THREE, memberView)).isFalse();
-        assertThat(add.isDone(joins, memberView)).isTrue();
-        assertThat(add(D, true).applyTo(THREE, memberView))
+        assertThat(add.isInEffect(THREE, memberView::addresses)).isFalse();
+        assertThat(add.isInEffect(joins, memberView::addresses)).isTrue();
+        assertThat(add(D, true).applyTo(THREE, memberView::addresses))
                 .isEqualTo(members(Set.of(A, B, C), Set.of(D)));
-        assertThat(remove(D).applyTo(joins, memberView)).isEqualTo(THREE);
-        assertThat(remove(D).isDone(joins, memberView)).isFalse();
-        assertThat(remove(D).isDone(THREE, memberView)).isTrue();
-        MemberChange update = new MemberChange.Update(A, List.of("http://new:1"));
-        Members moved = update.applyTo(THREE, memberView);
-        assertThat(update.isDone(THREE, memberView)).isFalse();
-        assertThat(update.isDone(moved, memberView)).isTrue();
+        assertThat(remove(D).applyTo(joins, memberView::addresses)).isEqualTo(THREE);
+        assertThat(remove(D).isInEffect(joins, memberView::addresses)).isFalse();
+        assertThat(remove(D).isInEffect(THREE, memberView::addresses)).isTrue();
+        MembershipChange update = new MembershipChange.Move(A, List.of("http://new:1"));
+        Members moved = update.applyTo(THREE, memberView::addresses);
+        assertThat(update.isInEffect(THREE, memberView::addresses)).isFalse();
+        assertThat(update.isInEffect(moved, memberView::addresses)).isTrue();
         assertThat(memberView.entries(moved).getFirst().peerUrls()).containsExactly("http://new:1");
         Members learner = members(Set.of(A, B, C), Set.of(D));
-        assertThat(new MemberChange.Promote(D).applyTo(learner, memberView))
+        assertThat(new MembershipChange.Promote(D, true).applyTo(learner, memberView::addresses))
                 .isEqualTo(members(Set.of(A, B, C, D), Set.of()));
     }
 
@@ -223,23 +227,24 @@ final class MemberChangeValidatorTest {
     void memberIdDependsOnPeerUrlsAndTime() {
         Instant now = Instant.ofEpochSecond(1_700_000_000);
         List<String> urls = List.of("http://127.0.0.1:1");
-        ServerId id = MemberChange.Add.create(now, urls, false).id();
-        assertThat(MemberChange.Add.create(now, urls, true).id()).isEqualTo(id);
-        assertThat(MemberChange.Add.create(now.plusSeconds(1), urls, false).id()).isNotEqualTo(id);
-        assertThat(MemberChange.Add.create(now.plusMillis(1), urls, false).id()).isNotEqualTo(id);
-        assertThat(MemberChange.Add.create(now, List.of("http://127.0.0.1:2"), false).id())
-                .isNotEqualTo(id);
+        ServerId id = ClusterService.newMemberId(now, urls);
+        assertThat(ClusterService.newMemberId(now, urls)).isEqualTo(id);
+        assertThat(ClusterService.newMemberId(now.plusSeconds(1), urls)).isNotEqualTo(id);
+        assertThat(ClusterService.newMemberId(now.plusMillis(1), urls)).isNotEqualTo(id);
+        assertThat(ClusterService.newMemberId(now, List.of("http://127.0.0.1:2"))).isNotEqualTo(id);
     }
 
     @Test
     void urlsAreSortedAndCheckedAsOneList() {
-        assertThat(MemberChange.normalizeUrls(List.of("http://b:2", " https://a:1", "http://b:2")))
+        assertThat(
+                        ClusterService.normalizeUrls(
+                                List.of("http://b:2", " https://a:1", "http://b:2")))
                 .containsExactly("http://b:2", "https://a:1");
         for (String bad :
                 List.of("", "a:1", "http://a", "http://a:0", "ftp://a:1", "http://a:1/", "::")) {
-            assertThat(MemberChange.normalizeUrls(List.of("http://b:2", bad))).as(bad).isEmpty();
+            assertThat(ClusterService.normalizeUrls(List.of("http://b:2", bad))).as(bad).isEmpty();
         }
-        assertThat(MemberChange.normalizeUrls(List.of())).isEmpty();
+        assertThat(ClusterService.normalizeUrls(List.of())).isEmpty();
     }
 
     @Test

@@ -1,16 +1,25 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
+import io.jangada.embedded.internal.membership.MembershipChanger;
+import io.jangada.embedded.internal.membership.MembershipChanger.Attempt;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
+import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.ReadmissionPlan;
+import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.Addresses;
 import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
@@ -18,10 +27,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Carries out membership changes. Each attempt reads the configuration and proposes the next one,
+ * {@link RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
  * until this member sees the target state committed. Thread-safe.
  */
-final class MembershipChanger {
+final class MembershipRequests {
+    private static final String NOT_A_MEMBER = "is not in the cluster";
+
     private final ServerId self;
     private final Node<?> node;
     private final GrpcTransport transport;
@@ -29,7 +40,7 @@ final class MembershipChanger {
     private final RequestGate gate;
     private final long electionTimeoutNanos;
 
-    MembershipChanger(
+    MembershipRequests(
             Node<?> node,
             GrpcTransport transport,
             MemberEvents events,
@@ -66,7 +77,9 @@ final class MembershipChanger {
     }
 
     private MembershipChange planReadmission(ServerId id) {
-        MembershipChange.requireMember(node.members(), id);
+        if (!node.members().all().contains(id)) {
+            throw invalid(id, NOT_A_MEMBER);
+        }
         if (node.clusterVersion() == ClusterVersion.INITIAL) {
             throw new RaftException(
                     FailureReason.UNSUPPORTED,
@@ -75,7 +88,7 @@ final class MembershipChanger {
         }
         BootGuard guard = Objects.requireNonNull(transport.bootGuard());
         if (!guard.refusedPeers().contains(id)) {
-            throw MembershipChange.invalid(
+            throw invalid(
                     id,
                     ("is not refused by member %d; start it on the directory that it is to keep,"
                                     + " and try again once it is among the status's refusedMembers")
@@ -89,6 +102,10 @@ final class MembershipChanger {
         };
     }
 
+    static RaftException invalid(ServerId id, String why) {
+        return new RaftException(FailureReason.INVALID, "member " + id.value() + " " + why);
+    }
+
     private boolean isConnected(ServerId member) {
         long now = System.nanoTime();
         return member.equals(self)
@@ -97,7 +114,8 @@ final class MembershipChanger {
     }
 
     /** The attempts of one change. */
-    private final class Execution {
+    private final class Execution implements MembershipChanger.Rules<RaftException> {
+        private final MembershipChanger<RaftException> changer;
         private final MembershipChange change;
         private final ServerId id;
 
@@ -107,6 +125,7 @@ final class MembershipChanger {
         Execution(MembershipChange change) {
             this.change = change;
             this.id = change.id();
+            this.changer = new MembershipChanger<>(change, this);
         }
 
         boolean removesSelf() {
@@ -114,68 +133,111 @@ final class MembershipChanger {
         }
 
         CompletableFuture<Membership> attempt(RetryLoop<Membership> loop) {
-            return RetryLoop.readBarrier(node).thenCompose(index -> advance(loop));
+            return changer.attempt(loop::beginWrite).thenApply(this::resultOf);
         }
 
-        private CompletableFuture<Membership> advance(RetryLoop<Membership> loop) {
-            Members current = node.members();
-            Members committed = events.committed();
-            checkIdentity(current, committed);
-            Members next = change.applyTo(current);
-            if (next.equals(current)) {
-                if (change.isDone(current) && change.isDone(committed)) {
-                    return CompletableFuture.completedFuture(new Membership(committed));
-                }
-                throw waiting(committed);
+        @Override
+        public CompletableFuture<ReadOutcome> read() {
+            return node.read();
+        }
+
+        @Override
+        public Members members() {
+            return node.members();
+        }
+
+        @Override
+        public Addresses addresses(Members members) {
+            try {
+                return Addresses.of(members);
+            } catch (Malformed foreign) {
+                throw new RaftException(
+                        FailureReason.INVALID,
+                        "the configuration's addresses cannot be read: " + foreign.what());
             }
-            checkQuorum(current, next);
-            loop.beginWrite();
+        }
+
+        @Override
+        public boolean acceptsRepeat() {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<ChangeOutcome> propose(Members current, Members next) {
             // A forwarded change that a new leader never saw would use up the whole timeout.
             ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
             CompletableFuture<ChangeOutcome> answer = node.changeMembers(current, next).copy();
             RequestTimer.scheduleUnlessDone(
                     answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
-            return answer.thenApply(outcome -> {
-                if (outcome instanceof ChangeOutcome.Changed && removesSelf()) {
-                    return new Membership(next);
-                }
-                throw continueAfter(outcome, next);
-            });
+            return answer;
         }
 
         /** Ids are never reused, so a removal is final and a wrong id must not pass as removed. */
-        private void checkIdentity(Members current, Members committed) {
+        @Override
+        public @Nullable RaftException validate(Members current) {
+            boolean removes = change instanceof MembershipChange.Remove;
             boolean listed = current.all().contains(id);
-            boolean removed = !listed && (wasMember || node.isRemoved(id));
-            if (change instanceof MembershipChange.Remove) {
-                wasMember |= listed;
-                if (!removed) {
-                    MembershipChange.requireMember(current, id);
-                }
-            } else if (removed) {
-                throw MembershipChange.invalid(id, "was removed, and an id cannot be used again");
-            } else {
-                wasMember |= listed && committed.all().contains(id);
+            if (!listed && (wasMember || node.isRemoved(id))) {
+                return removes ? null : invalid(id, "was removed, and an id cannot be used again");
             }
+            wasMember |= listed && (removes || events.committed().all().contains(id));
+            return switch (change.findConflict(current, this::addresses)) {
+                case Conflict.NotAMember() -> invalid(id, NOT_A_MEMBER);
+                case Conflict.UrlTaken(ServerId owner) ->
+                        invalid(
+                                owner,
+                                "already has the address "
+                                        + PeerUrls.toAddress(change.urls().getFirst()));
+                case Conflict.Overtaken() ->
+                        invalid(id, "was re-admitted with another directory meanwhile");
+                case null -> removes ? checkQuorum(current) : checkRepeatedAdd(current);
+            };
         }
 
-        /** A configuration takes effect when it is appended, so one without a quorum is final. */
-        private void checkQuorum(Members current, Members next) {
-            if (next.voters().equals(current.voters())) {
-                return;
+        private @Nullable RaftException checkRepeatedAdd(Members current) {
+            if (change instanceof MembershipChange.Add add && current.all().contains(id)) {
+                if (!add.urls().equals(addresses(current).urls().get(id))) {
+                    return invalid(id, "already has another address; see changeAddress");
+                }
+                if (!add.voter() && (current.isVoter(id) || current.joining().contains(id))) {
+                    return invalid(id, "was already added as a voter");
+                }
             }
+            return null;
+        }
+
+        /** A removal takes effect when it is appended, so one that leaves no quorum is final. */
+        private @Nullable RaftException checkQuorum(Members current) {
+            if (!current.voters().contains(id)) {
+                return null;
+            }
+            if (current.voters().size() == 1) {
+                return invalid(id, "is the only voter");
+            }
+            Members next = current.without(id);
             List<Long> down =
                     next.voters().stream()
                             .filter(voter -> !isConnected(voter))
                             .map(ServerId::value)
                             .toList();
             if (2 * down.size() >= next.voters().size()) {
-                throw new RaftException(
+                return new RaftException(
                         FailureReason.TIMED_OUT,
                         ("without member %d the cluster would have no majority, because the voters"
                                         + " %s are not connected; start or remove those first")
                                 .formatted(id.value(), down));
             }
+            return null;
+        }
+
+        private boolean isComplete(Members members) {
+            return switch (change) {
+                case MembershipChange.Add add ->
+                        (add.voter() ? members.voters() : members.learners()).contains(id);
+                case MembershipChange.Promote promote -> members.voters().contains(promote.id());
+                default ->
+                        !members.voters().isEmpty() && change.isInEffect(members, this::addresses);
+            };
         }
 
         private RaftException waiting(Members committed) {
@@ -198,13 +260,21 @@ final class MembershipChanger {
         }
 
         /** Even after {@code Changed}, only the next attempt sees the target state here. */
-        private RaftException continueAfter(ChangeOutcome outcome, Members next) {
-            return switch (outcome) {
-                case ChangeOutcome.Changed() -> waiting(next);
-                case ChangeOutcome.Unknown(Reason why) -> RaftException.ofWrite(why);
-                case ChangeOutcome.Refused(Refusal why) ->
-                        why == Refusal.BAD_CONFIGURATION
-                                ? MembershipChange.invalid(
+        private Membership resultOf(Attempt<RaftException> attempt) {
+            Members committed = events.committed();
+            return switch (attempt) {
+                case Attempt.Changed(Members next) when removesSelf() -> new Membership(next);
+                case Attempt.InEffect(Members current)
+                        when isComplete(current) && isComplete(committed) ->
+                        new Membership(committed);
+                case Attempt.Changed(Members next) -> throw waiting(next);
+                case Attempt.InEffect<?> pending -> throw waiting(committed);
+                case Attempt.Invalid(RaftException violation) -> throw violation;
+                case Attempt.Unread<?> unread -> throw RaftException.of(unread.why());
+                case Attempt.Unknown(Reason why) -> throw RaftException.ofWrite(why);
+                case Attempt.Refused(Refusal why) ->
+                        throw why == Refusal.BAD_CONFIGURATION
+                                ? invalid(
                                         id,
                                         "cannot be added: its id was removed, or the cluster"
                                                 + " already has 64 members")
