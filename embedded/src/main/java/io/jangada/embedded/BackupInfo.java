@@ -1,7 +1,7 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.backup.BackupHeader;
 import io.jangada.embedded.internal.backup.BackupSummary;
+import io.jangada.embedded.internal.backup.NodeBackupHeader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,10 +9,10 @@ import java.time.Instant;
 
 /** Describes an intact backup. {@link #toString} gives one line for a log. */
 public final class BackupInfo {
-    private final BackupSummary summary;
-    private final BackupHeader header;
+    private final BackupSummary<NodeBackupHeader> summary;
+    private final NodeBackupHeader header;
 
-    BackupInfo(BackupSummary summary) {
+    BackupInfo(BackupSummary<NodeBackupHeader> summary) {
         this.summary = summary;
         this.header = summary.header();
     }

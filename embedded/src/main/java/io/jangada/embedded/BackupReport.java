@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.InvalidBackupException;
+import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -11,7 +12,6 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +35,8 @@ public final class BackupReport {
             throw new IOException(
                     "backup " + file + (Files.exists(file) ? " is not a file" : " does not exist"));
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            return new BackupReport(file, new BackupInfo(new BackupReader(in).finish()), null);
+        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
+            return new BackupReport(file, new BackupInfo(reader.finish(true)), null);
         } catch (InvalidBackupException invalid) {
             return new BackupReport(file, null, invalid.getMessage());
         }
@@ -53,8 +53,8 @@ public final class BackupReport {
                     "machine holds a member's data, which the backup would replace; pass one with"
                             + " empty storage");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            BackupReader reader = new BackupReader(in);
+        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
+
             Loader loader =
                     call.restorer(() ->
                             machine instanceof DurableStateMachine<?> durable
@@ -63,6 +63,7 @@ public final class BackupReport {
             for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
                 loader.take(piece);
             }
+            reader.finish(true);
             loader.end();
             return this;
         } catch (RuntimeException thrown) {

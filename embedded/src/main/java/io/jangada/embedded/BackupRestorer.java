@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.ClusterRecord;
 import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.embedded.internal.backup.BackupReader;
+import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
@@ -10,12 +11,8 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
-import io.jangada.raft.Bytes;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,8 +132,8 @@ final class BackupRestorer {
                         settings.config().self(),
                         settings.founders());
         locked.writeRecord(record);
-        try (InputStream in = Files.newInputStream(file)) {
-            Image state = new VerifiedState(new BackupReader(in), backup);
+        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
+            Image state = reader.state(backup.sha256(), bytes -> {});
             Disk disk = locked.openMemberDisk();
             Seed.bootstrap(
                     disk,
@@ -187,22 +184,6 @@ final class BackupRestorer {
                 for (Path each : tree.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(each);
                 }
-            }
-        }
-    }
-
-    /** The state in the file, which must still be the backup that was checked. */
-    private record VerifiedState(BackupReader reader, BackupInfo expected) implements Image {
-        @Override
-        public @Nullable Bytes next() {
-            try {
-                Bytes piece = reader.next();
-                if (piece == null && !reader.finish().sha256().equals(expected.sha256())) {
-                    throw new IOException("the backup file was replaced during the restore");
-                }
-                return piece;
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.backup.BackupHeader;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
@@ -37,7 +37,8 @@ final class BackupSource {
     private final long clusterId;
 
     private interface Sink {
-        BackupSummary write(BackupHeader header, Image state) throws IOException;
+        BackupSummary<NodeBackupHeader> write(NodeBackupHeader header, Image state)
+                throws IOException;
     }
 
     BackupSource(
@@ -124,14 +125,15 @@ final class BackupSource {
         }
     }
 
-    private BackupHeader header(long index, int version, boolean linearizable) throws IOException {
+    private NodeBackupHeader header(long index, int version, boolean linearizable)
+            throws IOException {
         if (index == 0) {
             throw new IOException(
                     "no backup was taken: this member has applied nothing since its start, so the"
                             + " backup would be empty; stop it and copy its directory instead");
         }
         Status status = node.status();
-        return new BackupHeader(
+        return new NodeBackupHeader(
                 clusterName,
                 clusterId,
                 status.self().value(),

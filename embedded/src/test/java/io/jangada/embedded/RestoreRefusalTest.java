@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.embedded.internal.DataDirectory;
-import io.jangada.embedded.internal.backup.BackupHeader;
 import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.storage.Finding;
@@ -49,7 +49,7 @@ final class RestoreRefusalTest {
 
     static void writeBackup(Path file, String cluster, Bytes state) throws IOException {
         BackupWriter.write(
-                new BackupHeader(cluster, 1, 1, 2, 9, 4, 9, 0, true), Image.of(state), file);
+                new NodeBackupHeader(cluster, 1, 1, 2, 9, 4, 9, 0, true), Image.of(state), file);
     }
 
     private void assertRefused(RaftNodeBuilder<Long> builder, String why) {

@@ -2,19 +2,16 @@ package io.jangada.server.backup;
 
 import io.jangada.database.Inspection;
 import io.jangada.database.StoreSize;
+import io.jangada.embedded.internal.backup.BackupReader;
+import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
 /**
@@ -27,7 +24,12 @@ import java.util.function.LongConsumer;
  * @param inspection what reading the store's snapshot found
  */
 public record BackupFile(
-        Path file, BackupHeader header, long bytes, int hash, String sha256, Inspection inspection)
+        Path file,
+        StoreBackupHeader header,
+        long bytes,
+        int hash,
+        String sha256,
+        Inspection inspection)
         implements RestoreSource {
 
     /**
@@ -41,28 +43,24 @@ public record BackupFile(
      */
     public static BackupFile read(Path file, boolean verifyHash, LongConsumer onProgress)
             throws IOException {
-        MessageDigest digest = Sha256.newDigest();
-        try (BackupReader reader = BackupReader.open(file, digest)) {
-            BackupHeader header = reader.header();
-            boolean hasHash = reader.checkLength(verifyHash);
+        StoreBackupDecoder decoder = new StoreBackupDecoder(file);
+        try (var reader = BackupReader.open(file, decoder)) {
+            StoreBackupHeader header = reader.header();
+            decoder.checkLength(header, verifyHash);
             Inspection inspection = new Inspection();
-            for (Bytes chunk = reader.nextChunk(); chunk != null; chunk = reader.nextChunk()) {
-                inspectChunk(inspection, chunk, reader);
-                onProgress.accept(reader.offset());
+            try {
+                for (Bytes chunk = reader.next(); chunk != null; chunk = reader.next()) {
+                    inspection.take(chunk);
+                    onProgress.accept(reader.offset());
+                }
+                inspection.end();
+                checkMatches(inspection, header);
+            } catch (IllegalArgumentException malformed) {
+                throw decoder.invalid(reader.offset(), String.valueOf(malformed.getMessage()));
             }
-            finishInspection(inspection, reader);
-            int hash = reader.readEnd();
-            byte[] sha256 = digest.digest();
-            if (verifyHash && hasHash) {
-                reader.verifyHash(sha256);
-            }
+            BackupSummary<?> whole = reader.finish(verifyHash);
             return new BackupFile(
-                    file,
-                    header,
-                    Files.size(file),
-                    hash,
-                    HexFormat.of().formatHex(sha256),
-                    inspection);
+                    file, header, Files.size(file), whole.stateCrc(), whole.sha256(), inspection);
         }
     }
 
@@ -73,7 +71,7 @@ public record BackupFile(
         }
         try (InputStream input = Files.newInputStream(file)) {
             ByteBuffer head = ByteBuffer.wrap(input.readNBytes(Long.BYTES));
-            return head.remaining() == Long.BYTES && head.getLong() == BackupHeader.MAGIC;
+            return head.remaining() == Long.BYTES && head.getLong() == StoreBackupHeader.MAGIC;
         }
     }
 
@@ -82,35 +80,20 @@ public record BackupFile(
      * no valid header or another length than that states; {@link #read} reports why.
      */
     public static long statedSnapshotBytes(Path file) {
-        try (BackupReader reader = BackupReader.open(file, Sha256.newDigest())) {
-            reader.checkLength(false);
+        StoreBackupDecoder decoder = new StoreBackupDecoder(file);
+        try (var reader = BackupReader.open(file, decoder)) {
+            decoder.checkLength(reader.header(), false);
             return reader.header().snapshotBytes();
         } catch (IOException invalid) {
             return 0;
         }
     }
 
-    private static void inspectChunk(Inspection inspection, Bytes chunk, BackupReader reader)
-            throws IOException {
-        try {
-            inspection.take(chunk);
-        } catch (IllegalArgumentException malformed) {
-            throw reader.invalid(String.valueOf(malformed.getMessage()));
-        }
-    }
-
-    private static void finishInspection(Inspection inspection, BackupReader reader)
-            throws IOException {
-        try {
-            inspection.end();
-        } catch (IllegalArgumentException malformed) {
-            throw reader.invalid(String.valueOf(malformed.getMessage()));
-        }
-        BackupHeader header = reader.header();
+    private static void checkMatches(Inspection inspection, StoreBackupHeader header) {
         if (inspection.revision() != header.revision()
                 || inspection.compactRevision() != header.compactRevision()
                 || inspection.keys() != header.keys()) {
-            throw reader.invalid(
+            throw new IllegalArgumentException(
                     "the store has revision %d, compact revision %d and %d keys, but the header says %d, %d and %d"
                             .formatted(
                                     inspection.revision(),
@@ -121,7 +104,7 @@ public record BackupFile(
                                     header.keys()));
         }
         if (inspection.clusterVersion() > header.clusterVersion()) {
-            throw reader.invalid(
+            throw new IllegalArgumentException(
                     "the store needs cluster version %d, but the header says %d"
                             .formatted(inspection.clusterVersion(), header.clusterVersion()));
         }
@@ -152,41 +135,8 @@ public record BackupFile(
         return new SnapshotStatus(hash, revision(), keys(), bytes, header.version());
     }
 
-    /**
-     * Opens the store's snapshot. It is verified again while it is read, so {@link Image#next} may
-     * throw an {@link UncheckedIOException}. It also throws at the end if the file has changed
-     * since it was verified.
-     */
     @Override
     public Image openSnapshot(LongConsumer onProgress) throws IOException {
-        MessageDigest digest = Sha256.newDigest();
-        BackupReader reader = BackupReader.open(file, digest);
-        return new Image() {
-            @Override
-            public @Nullable Bytes next() {
-                try {
-                    Bytes chunk = reader.nextChunk();
-                    onProgress.accept(reader.offset());
-                    if (chunk == null) {
-                        reader.readEnd();
-                        checkUnchanged(HexFormat.of().formatHex(digest.digest()));
-                    }
-                    return chunk;
-                } catch (IOException corrupt) {
-                    throw new UncheckedIOException(corrupt);
-                }
-            }
-
-            @Override
-            public void close() {
-                reader.close();
-            }
-        };
-    }
-
-    private void checkUnchanged(String found) throws IOException {
-        if (!found.equals(sha256)) {
-            throw new IOException(file + " has changed since it was verified");
-        }
+        return BackupReader.open(file, new StoreBackupDecoder(file)).state(sha256, onProgress);
     }
 }

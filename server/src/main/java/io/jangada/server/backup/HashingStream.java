@@ -1,5 +1,6 @@
 package io.jangada.server.backup;
 
+import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 
@@ -8,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Iterator;
+import java.util.function.ToIntFunction;
 
 /** Cuts a file's contents into blobs, and appends their SHA-256. */
 public final class HashingStream implements BackupStream {
     private final Iterator<ByteBuffer> contents;
+    private final ToIntFunction<ByteBuffer> recordBytes;
     private final MessageDigest sha256 = Sha256.newDigest();
     private ByteBuffer pending = ByteBuffer.allocate(0);
     private long remainingBytes;
@@ -21,13 +24,22 @@ public final class HashingStream implements BackupStream {
      * @param contents buffers of any sizes, which add up to {@code bytes}
      */
     public HashingStream(Iterator<ByteBuffer> contents, long bytes) {
+        this(contents, bytes, ByteBuffer::capacity);
+    }
+
+    /**
+     * @param recordBytes gives the size of the record that is on the heap for a buffer
+     */
+    HashingStream(
+            Iterator<ByteBuffer> contents, long bytes, ToIntFunction<ByteBuffer> recordBytes) {
+        this.recordBytes = recordBytes;
         this.contents = contents;
         this.remainingBytes = bytes;
     }
 
     @Override
     public int currentRecordBytes() {
-        return pending.capacity();
+        return recordBytes.applyAsInt(pending);
     }
 
     @Override

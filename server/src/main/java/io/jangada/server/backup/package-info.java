@@ -1,8 +1,7 @@
 /**
- * Jangada's own backup format, with its writer and its verifying reader, and the stream and the
- * spool that serve both formats. Read {@link io.jangada.server.backup.BackupLayout}, {@link
- * io.jangada.server.backup.BackupHeader}, {@link io.jangada.server.backup.BackupWriter} and {@link
- * io.jangada.server.backup.BackupFile} in that order.
+ * The server's own backup format, as a codec for the library's reader and writer, and the stream
+ * and the spool that also serve etcd's format. Start with {@link
+ * io.jangada.server.backup.StoreBackupHeader}.
  */
 @NullMarked
 package io.jangada.server.backup;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.database.Commands;
 import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
+import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
@@ -52,13 +53,13 @@ class BackupFileTest {
         database.apply(++index, Commands.encode(put, QUOTA));
     }
 
-    private BackupHeader header(long keys) {
+    private StoreBackupHeader header(long keys) {
         long bytes = 0;
         StoreImage snapshot = database.snapshot();
         for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
             bytes += piece.size();
         }
-        return new BackupHeader(
+        return new StoreBackupHeader(
                 -7,
                 snapshot.revision(),
                 snapshot.compactRevision(),
@@ -69,8 +70,8 @@ class BackupFileTest {
                 clusterVersion);
     }
 
-    private static byte[] written(BackupHeader header, Image snapshot) {
-        BackupWriter writer = new BackupWriter(header, snapshot);
+    private static byte[] written(StoreBackupHeader header, Image snapshot) {
+        BackupStream writer = header.stream(snapshot);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertThat(writer.remainingBytes()).isEqualTo(header.fileBytes() - 32);
         long left = writer.remainingBytes();
@@ -133,9 +134,9 @@ class BackupFileTest {
     @Test
     void equalStoresHaveTheSameHash() throws Exception {
         BackupFile one = read(large());
-        BackupHeader header = header(5);
-        BackupHeader elsewhere =
-                new BackupHeader(
+        StoreBackupHeader header = header(5);
+        StoreBackupHeader elsewhere =
+                new StoreBackupHeader(
                         8,
                         header.revision(),
                         header.compactRevision(),
@@ -164,10 +165,10 @@ class BackupFileTest {
     @Test
     void snapshotMayEndAtAChunkBoundary() throws Exception {
         put("k", "v".repeat(60_000));
-        int lacking = BackupLayout.CHUNK_BYTES - (int) header(1).snapshotBytes();
+        int lacking = BackupWriter.CHUNK_BYTES - (int) header(1).snapshotBytes();
         database = new Database();
         put("k", "v".repeat(60_000 + lacking));
-        assertThat(header(1).snapshotBytes()).isEqualTo(BackupLayout.CHUNK_BYTES);
+        assertThat(header(1).snapshotBytes()).isEqualTo(BackupWriter.CHUNK_BYTES);
         assertThat(read(written(header(1), database.snapshot())).header()).isEqualTo(header(1));
     }
 
@@ -187,13 +188,8 @@ class BackupFileTest {
     @Test
     void reportsTheLocationOfCorruption() {
         byte[] bytes = large();
-        int chunk = BackupLayout.CHUNK_BYTES + 4;
-        int end =
-                bytes.length
-                        - 32
-                        - (bytes.length
-                                - 32
-                                - (int) BackupLayout.endOffset(header(5).snapshotBytes()));
+        int chunk = BackupWriter.CHUNK_BYTES + 4;
+        int end = bytes.length - 32 - (bytes.length - 32 - (int) header(5).endOffset());
         assertInvalid(
                 flipped(bytes, 0),
                 " at 0: not a Jangada backup; check that this is the right file");
@@ -219,10 +215,10 @@ class BackupFileTest {
     @Test
     void detectsSwappedChunks() {
         for (int i = 0; i < 2; i++) {
-            put("k" + i, "v".repeat(3 * BackupLayout.CHUNK_BYTES));
+            put("k" + i, "v".repeat(3 * BackupWriter.CHUNK_BYTES));
         }
         byte[] bytes = written(header(2), database.snapshot());
-        int chunk = BackupLayout.CHUNK_BYTES + 4;
+        int chunk = BackupWriter.CHUNK_BYTES + 4;
         byte[] exchanged = bytes.clone();
         System.arraycopy(bytes, 512 + chunk, exchanged, 512 + 2 * chunk, chunk);
         System.arraycopy(bytes, 512 + 2 * chunk, exchanged, 512 + chunk, chunk);
@@ -270,7 +266,7 @@ class BackupFileTest {
     void recognizesNewerFormat() {
         byte[] newer = small();
         ByteBuffer.wrap(newer).putInt(8, 3);
-        ByteBuffer.wrap(newer).putInt(508, BackupLayout.crc(ByteBuffer.wrap(newer, 0, 508)));
+        ByteBuffer.wrap(newer).putInt(508, StoreBackupHeader.crc(ByteBuffer.wrap(newer, 0, 508)));
         assertInvalid(
                 newer,
                 " at 8: backup format 3 is not supported, only 1 and 2; use the version of Jangada"
@@ -317,13 +313,13 @@ class BackupFileTest {
                         "the store has revision 2, compact revision -1 and 1 keys, but the header"
                                 + " says 2, -1 and 2");
         Bytes other = Bytes.utf8("no image of a store");
-        BackupHeader header = new BackupHeader(1, 2, -1, 1, other.size(), 3, "3.6.0", 1);
+        StoreBackupHeader header = new StoreBackupHeader(1, 2, -1, 1, other.size(), 3, "3.6.0", 1);
         assertThatThrownBy(() -> read(written(header, Image.of(other))))
                 .hasMessageContaining("malformed snapshot: unexpected end of input");
         byte[] impossible = small();
         ByteBuffer.wrap(impossible).putLong(48, -1);
         ByteBuffer.wrap(impossible)
-                .putInt(508, BackupLayout.crc(ByteBuffer.wrap(impossible, 0, 508)));
+                .putInt(508, StoreBackupHeader.crc(ByteBuffer.wrap(impossible, 0, 508)));
         assertInvalid(
                 impossible,
                 " at 0: the header has an invalid chunk size or snapshot size" + ADVICE);
@@ -368,7 +364,7 @@ class BackupFileTest {
         BackupFile.read(Files.write(file, bytes), true, offsets::add);
         assertThat(offsets)
                 .isSorted()
-                .hasSize((int) BackupLayout.chunkCount(header(5).snapshotBytes()));
-        assertThat(offsets.getLast()).isEqualTo(BackupLayout.endOffset(header(5).snapshotBytes()));
+                .hasSize((int) Math.ceilDiv(header(5).snapshotBytes(), BackupWriter.CHUNK_BYTES));
+        assertThat(offsets.getLast()).isEqualTo(header(5).endOffset());
     }
 }

@@ -2,6 +2,8 @@ package io.jangada.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.backup.BackupWriter;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -15,7 +17,7 @@ import java.util.List;
 /** Compares the backup format that DESIGN.md documents with the bytes that the code writes. */
 final class BackupFormatDocumentationTest {
     private final ByteBuffer header =
-            new BackupHeader(11, 12, 13, 14, 15, 16, "3.6.0", 17).encode();
+            new StoreBackupHeader(11, 12, 13, 14, 15, 16, "3.6.0", 17).encode();
 
     @Test
     void documentsMagicVersionAndChunkSize() throws IOException {
@@ -37,16 +39,17 @@ final class BackupFormatDocumentationTest {
         assertThat(field("cluster version").getInt()).isEqualTo(17);
         int checked = number("checksum", 1);
         assertThat(field("checksum").getInt())
-                .isEqualTo(BackupLayout.crc(header.slice(0, checked)));
+                .isEqualTo(StoreBackupHeader.crc(header.slice(0, checked)));
     }
 
     @Test
     void documentsPartSizesAndEndMarker() throws IOException {
-        ByteBuffer end = BackupLayout.endMarker(0);
+        ByteBuffer end =
+                StoreBackupHeader.decode(header).trailer(0).slice(0, StoreBackupHeader.END_BYTES);
         assertThat(number("header", 1)).isEqualTo(header.remaining());
-        assertThat(number("each chunk", 1)).isEqualTo(BackupLayout.CHUNK_BYTES);
+        assertThat(number("each chunk", 1)).isEqualTo(BackupWriter.CHUNK_BYTES);
         assertThat(number("end marker", 1)).isEqualTo(end.remaining());
-        assertThat(number("hash", 1)).isEqualTo(BackupLayout.HASH_BYTES);
+        assertThat(number("hash", 1)).isEqualTo(BackupStream.HASH_BYTES);
         assertThat(row("end marker").getLast()).startsWith(quoted(ascii(end.slice(0, Long.BYTES))));
     }
 

@@ -1,67 +1,28 @@
 package io.jangada.embedded.internal.backup;
 
-import io.jangada.raft.Bytes;
-
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
-/**
- * Says where and when a backup was taken.
- *
- * @param index the last log entry that the state includes
- * @param term the member's current term
- * @param lastLogIndex the last entry in the member's log, committed or not
- * @param createdAtMillis by the member's wall clock, since 1970
- * @param linearizable whether a quorum confirmed that the state was current
- */
-public record BackupHeader(
-        String clusterName,
-        long clusterId,
-        long memberId,
-        int clusterVersion,
-        long index,
-        long term,
-        long lastLogIndex,
-        long createdAtMillis,
-        boolean linearizable) {
-    private static final int FIXED_BYTES = 6 * Long.BYTES + Integer.BYTES + 1;
+/** The header of a backup, which determines how its format frames the state. */
+public interface BackupHeader {
+    /** The version of the cluster, below which no restored one can start. */
+    int clusterVersion();
 
-    /** Leaves room to continue the log after a restore. */
-    private static final long INDEX_MAX = 1L << 61;
+    /** The bytes before the state. */
+    ByteBuffer encode();
 
-    /** A new member, whose term is 0, drops messages of terms above 2^40. */
-    private static final long TERM_MAX = 1L << 39;
-
-    Bytes encode() {
-        Bytes name = Bytes.utf8(clusterName);
-        ByteBuffer to = ByteBuffer.allocate(FIXED_BYTES + name.size());
-        to.putLong(clusterId).putLong(memberId).putInt(clusterVersion);
-        to.putLong(index).putLong(term).putLong(lastLogIndex).putLong(createdAtMillis);
-        name.writeTo(to.put((byte) (linearizable ? 1 : 0)));
-        return Bytes.owned(to.array());
+    /** The number of chunks in {@link #encode}, after which those of the state are numbered. */
+    default int chunks() {
+        return 0;
     }
 
-    static BackupHeader decode(Bytes bytes) throws InvalidBackupException {
-        if (bytes.size() < FIXED_BYTES) {
-            throw new InvalidBackupException("the header has only " + bytes.size() + " bytes");
-        }
-        ByteBuffer from = bytes.buffer();
-        BackupHeader header =
-                new BackupHeader(
-                        bytes.slice(FIXED_BYTES, bytes.size()).text(),
-                        from.getLong(),
-                        from.getLong(),
-                        from.getInt(),
-                        from.getLong(),
-                        from.getLong(),
-                        from.getLong(),
-                        from.getLong(),
-                        from.get() != 0);
-        if (header.index <= 0 || header.index > INDEX_MAX) {
-            throw new InvalidBackupException("the header has the invalid index " + header.index);
-        }
-        if (header.term <= 0 || header.term > TERM_MAX) {
-            throw new InvalidBackupException("the header has the invalid term " + header.term);
-        }
-        return header;
+    /** The size of the state. Without it, each chunk has a length, and an empty one is the last. */
+    default OptionalLong statedBytes() {
+        return OptionalLong.empty();
+    }
+
+    /** The bytes between the state and the SHA-256. */
+    default ByteBuffer trailer(int stateCrc) {
+        return ByteBuffer.allocate(0);
     }
 }

@@ -3,9 +3,11 @@ package io.jangada.embedded.internal.backup;
 import io.jangada.node.Image;
 import io.jangada.node.storage.DurableText;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Check;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -15,34 +17,68 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.zip.CRC32C;
 
-/** Writes a backup in one pass, and holds only one piece of the snapshot at a time. */
-public final class BackupWriter {
-    private final MessageDigest digest = BackupLayout.newDigest();
-    private final OutputStream target;
-    private final DataOutputStream hashed;
-    private final ByteBuffer block = ByteBuffer.allocate(BackupLayout.BLOCK_BYTES_MAX);
-    private long blockNumber;
+/**
+ * Produces a backup on demand, up to its SHA-256, and holds only one chunk and one piece of the
+ * state. A buffer is valid until the next one is requested.
+ */
+public final class BackupWriter implements Iterator<ByteBuffer> {
+    /** The size of each chunk of the state but the last. */
+    public static final int CHUNK_BYTES = 64 << 10;
 
-    private BackupWriter(OutputStream out) {
-        this.target = new BufferedOutputStream(out, 2 * BackupLayout.BLOCK_BYTES_MAX);
-        this.hashed = new DataOutputStream(new DigestOutputStream(target, digest));
+    private enum Section {
+        HEADER,
+        STATE,
+        TRAILER,
+        END
+    }
+
+    private final BackupHeader header;
+    private final Image state;
+    private final CRC32C stateCrc = new CRC32C();
+    private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES + 2 * Integer.BYTES);
+    private Section section = Section.HEADER;
+    private long chunkNumber;
+    private long stateBytes;
+
+    /** Null after the end of the state. */
+    private @Nullable ByteBuffer piece = ByteBuffer.allocate(0);
+
+    /** The caller closes {@code state}. */
+    public BackupWriter(BackupHeader header, Image state) {
+        this.header = header;
+        this.state = state;
+        this.chunkNumber = header.chunks();
     }
 
     /** Writes the backup and flushes {@code out}. The caller closes it and {@code state}. */
-    public static BackupSummary write(BackupHeader header, Image state, OutputStream out)
-            throws IOException {
-        return new BackupWriter(out).writeAll(header, state);
+    public static <H extends BackupHeader> BackupSummary<H> write(
+            H header, Image state, OutputStream out) throws IOException {
+        BackupWriter writer = new BackupWriter(header, state);
+        MessageDigest digest = Sha256.newDigest();
+        OutputStream buffered = new BufferedOutputStream(out, 2 * CHUNK_BYTES);
+        while (writer.hasNext()) {
+            ByteBuffer part = writer.next();
+            buffered.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
+            digest.update(part);
+        }
+        byte[] hash = digest.digest();
+        buffered.write(hash);
+        buffered.flush();
+        int crc = (int) writer.stateCrc.getValue();
+        return new BackupSummary<>(header, writer.stateBytes, crc, HexFormat.of().formatHex(hash));
     }
 
     /**
      * Replaces {@code file} with the backup, atomically and durably. On POSIX file systems only its
      * owner can read it. The caller closes {@code state}.
      */
-    public static BackupSummary write(BackupHeader header, Image state, Path file)
+    public static <H extends BackupHeader> BackupSummary<H> write(H header, Image state, Path file)
             throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || Files.isDirectory(file)) {
@@ -57,7 +93,7 @@ public final class BackupWriter {
         }
         Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
         try {
-            BackupSummary summary;
+            BackupSummary<H> summary;
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 summary = write(header, state, Channels.newOutputStream(channel));
                 channel.force(true);
@@ -70,43 +106,72 @@ public final class BackupWriter {
         }
     }
 
-    private BackupSummary writeAll(BackupHeader header, Image state) throws IOException {
-        hashed.writeLong(BackupLayout.MAGIC);
-        hashed.writeInt(BackupLayout.FORMAT);
-        header.encode().writeTo(block);
-        writeBlock();
-        long stateBytes = 0;
-        for (Bytes piece = state.next(); piece != null; piece = state.next()) {
-            append(piece);
-            stateBytes += piece.size();
-        }
-        if (block.position() > 0) {
-            writeBlock();
-        }
-        writeBlock(); // The empty block marks the end.
-        byte[] hash = digest.digest();
-        target.write(hash);
-        target.flush();
-        return new BackupSummary(header, stateBytes, HexFormat.of().formatHex(hash));
+    /** The number is part of the checksum, so that a misplaced chunk is detected. */
+    static int chunkCrc(long number, ByteBuffer contents) {
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(number).flip());
+        crc.update(contents.duplicate());
+        return (int) crc.getValue();
     }
 
-    private void append(Bytes piece) throws IOException {
-        int done = 0;
-        while (done < piece.size()) {
-            int part = Math.min(piece.size() - done, block.remaining());
-            piece.slice(done, done + part).writeTo(block);
-            done += part;
-            if (!block.hasRemaining()) {
-                writeBlock();
+    /** The size of the piece of the state that this writer keeps on the heap. */
+    public int pieceBytes() {
+        return piece == null ? 0 : piece.capacity();
+    }
+
+    @Override
+    public boolean hasNext() {
+        return section != Section.END;
+    }
+
+    @Override
+    public ByteBuffer next() {
+        return switch (section) {
+            case HEADER -> {
+                section = Section.STATE;
+                yield header.encode();
+            }
+            case STATE -> nextChunk();
+            case TRAILER -> {
+                section = Section.END;
+                yield header.trailer((int) stateCrc.getValue());
+            }
+            case END -> throw new NoSuchElementException();
+        };
+    }
+
+    private ByteBuffer nextChunk() {
+        ByteBuffer contents = fill(chunk.clear().slice(Integer.BYTES, CHUNK_BYTES));
+        int length = contents.remaining();
+        chunk.putInt(length).position(Integer.BYTES + length);
+        chunk.putInt(chunkCrc(chunkNumber++, contents)).flip();
+        stateCrc.update(contents);
+        stateBytes += length;
+        if (length == 0) {
+            section = Section.TRAILER;
+        }
+        if (header.statedBytes().isEmpty()) {
+            return chunk;
+        }
+        long missing = header.statedBytes().getAsLong() - stateBytes;
+        Check.that(missing >= 0, "the snapshot is longer than the backup header says");
+        Check.that(
+                missing == 0 || piece != null,
+                "the snapshot is shorter than the backup header says");
+        return length == 0 ? next() : chunk.position(Integer.BYTES);
+    }
+
+    private ByteBuffer fill(ByteBuffer contents) {
+        while (piece != null && contents.hasRemaining()) {
+            if (piece.hasRemaining()) {
+                int bytes = Math.min(piece.remaining(), contents.remaining());
+                contents.put(piece.slice(piece.position(), bytes));
+                piece.position(piece.position() + bytes);
+            } else {
+                Bytes next = state.next();
+                piece = next == null ? null : next.buffer();
             }
         }
-    }
-
-    private void writeBlock() throws IOException {
-        int length = block.position();
-        hashed.writeInt(length);
-        hashed.write(block.array(), 0, length);
-        hashed.writeInt(BackupLayout.blockCrc(blockNumber++, block.array(), length));
-        block.clear();
+        return contents.flip();
     }
 }

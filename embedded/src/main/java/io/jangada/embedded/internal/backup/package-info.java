@@ -1,4 +1,9 @@
-/** The backup file of an embedded cluster. embedded/DESIGN.md describes the format. */
+/**
+ * Backup files, for the library and the server. Each is a header, the state in checksummed chunks,
+ * a trailer and a SHA-256. One {@link io.jangada.embedded.internal.backup.BackupWriter} and one
+ * {@link io.jangada.embedded.internal.backup.BackupReader} serve all formats. A format supplies its
+ * header and a decoder, which also words the errors.
+ */
 @NullMarked
 package io.jangada.embedded.internal.backup;
 

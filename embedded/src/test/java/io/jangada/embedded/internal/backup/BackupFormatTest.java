@@ -33,26 +33,26 @@ import java.util.List;
 import java.util.Random;
 
 final class BackupFormatTest {
-    private static final BackupHeader HEADER = header(2, 7);
+    private static final NodeBackupHeader HEADER = header(2, 7);
 
-    private static BackupHeader header(int clusterVersion, long index) {
-        return new BackupHeader("bank", 0xc1, 3, clusterVersion, index, 4, 9, 1000, true);
+    private static NodeBackupHeader header(int clusterVersion, long index) {
+        return new NodeBackupHeader("bank", 0xc1, 3, clusterVersion, index, 4, 9, 1000, true);
     }
 
-    private static byte[] write(BackupHeader header, byte[] state) throws IOException {
+    private static byte[] write(NodeBackupHeader header, byte[] state) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupWriter.write(header, Image.of(Bytes.copyOf(state)), out);
         return out.toByteArray();
     }
 
     private static byte[] read(byte[] file) throws IOException {
-        BackupReader reader = new BackupReader(new ByteArrayInputStream(file));
+        var reader = new BackupReader<>(new ByteArrayInputStream(file), new NodeBackupDecoder());
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
             state.writeBytes(piece.toArray());
         }
-        assertThat(reader.finish().header()).isEqualTo(HEADER);
-        assertThat(reader.finish().stateBytes()).isEqualTo(state.size());
+        assertThat(reader.header()).isEqualTo(HEADER);
+        assertThat(reader.finish(true).stateBytes()).isEqualTo(state.size());
         return state.toByteArray();
     }
 
@@ -70,7 +70,7 @@ final class BackupFormatTest {
 
     /** Backups outlive releases, so these bytes must stay readable. */
     @Test
-    void readsFormatOne() throws IOException {
+    void readsAndWritesFormatOne() throws IOException {
         String file =
                 """
                 6a616e676164614d00000001
@@ -84,6 +84,8 @@ final class BackupFormatTest {
         assertThat(read(HexFormat.of().parseHex(file.replaceAll("\\s", ""))))
                 .asString()
                 .isEqualTo("state");
+        assertThat(HexFormat.of().formatHex(write(HEADER, Bytes.utf8("state").toArray())))
+                .isEqualToIgnoringWhitespace(file);
     }
 
     @Test
@@ -104,7 +106,7 @@ final class BackupFormatTest {
     void returnsNoCorruptBlock() throws IOException {
         byte[] file = write(HEADER, state(100_000));
         file[1000] ^= 1;
-        BackupReader reader = new BackupReader(new ByteArrayInputStream(file));
+        var reader = new BackupReader<>(new ByteArrayInputStream(file), new NodeBackupDecoder());
         assertThatThrownBy(reader::next).hasMessage("the block at offset 77 is corrupt");
     }
 

@@ -3,10 +3,9 @@ package io.jangada.server.etcd.maintenance;
 import io.jangada.database.StoreImage;
 import io.jangada.raft.Bytes;
 import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupHeader;
 import io.jangada.server.backup.BackupStream;
-import io.jangada.server.backup.BackupWriter;
 import io.jangada.server.backup.HashingStream;
+import io.jangada.server.backup.StoreBackupHeader;
 import io.jangada.server.bbolt.BboltWriter;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
@@ -83,8 +82,8 @@ record BackupEncoder(
             bytes += piece.size();
             onProgress.run();
         }
-        BackupHeader header =
-                new BackupHeader(
+        StoreBackupHeader header =
+                new StoreBackupHeader(
                         clusterId,
                         snapshot.revision(),
                         snapshot.compactRevision(),
@@ -93,6 +92,6 @@ record BackupEncoder(
                         index,
                         Version.STORAGE,
                         version);
-        return () -> new BackupWriter(header, snapshot.reopen());
+        return () -> header.stream(snapshot.reopen());
     }
 }

@@ -14,11 +14,11 @@ import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.database.DatabaseResultCodec;
+import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
-import io.jangada.server.backup.Sha256;
 
 import java.io.IOException;
 import java.io.OutputStream;

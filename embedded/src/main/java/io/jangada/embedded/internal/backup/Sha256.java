@@ -1,4 +1,4 @@
-package io.jangada.server.backup;
+package io.jangada.embedded.internal.backup;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
