@@ -1,4 +1,5 @@
 /** A running Raft member that replicates a state machine, and its write-ahead log. */
+@SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.jangada.node {
     requires transitive io.jangada.raft;
     requires static org.jspecify;
@@ -7,4 +8,6 @@ module io.jangada.node {
     exports io.jangada.node.boot;
     exports io.jangada.node.session;
     exports io.jangada.node.storage;
+    exports io.jangada.node.internal.thread to
+            io.jangada.embedded;
 }

@@ -5,7 +5,9 @@ import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.queue.RequestWatchdog;
-import io.jangada.node.internal.thread.PartThreads;
+import io.jangada.node.internal.thread.HandOver;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
@@ -26,7 +28,6 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Probes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,7 +52,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A running Raft member, and the entry point of the library. It replicates commands to a {@link
+ * A running Raft member. Most applications use it through {@code RaftNode} of the module {@code
+ * embedded}, which adds the directory, the network and joining. It replicates commands to a {@link
  * StateMachine} on every member of a cluster.
  *
  * <p>Start a member with {@link #open}, write with {@link #propose}, call {@link #read} before a
@@ -86,15 +87,18 @@ public final class Node<R> implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
     private static final long FLUSH_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private static final String HAND_OVER_FAILURE =
+            "leadership transfer before shutdown %s; the remaining members will elect a leader";
+
     private final Config config;
     private final Member<R> member;
     private final Transport transport;
-    private final PartThreads threads;
+    private final PartRunner threads;
     private final AsyncLogger log;
     private final RequestWatchdog watchdog;
 
     /** Apart from the other threads, because it runs until they have ended. */
-    private final PartThreads watchdogThread;
+    private final PartRunner watchdogThread;
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -104,7 +108,8 @@ public final class Node<R> implements AutoCloseable {
             Config config,
             Member<R> member,
             Transport transport,
-            PartThreads threads,
+            PartScheduler scheduler,
+            PartRunner threads,
             RequestWatchdog watchdog,
             AsyncLogger log) {
         this.config = config;
@@ -113,7 +118,7 @@ public final class Node<R> implements AutoCloseable {
         this.threads = threads;
         this.log = log;
         this.watchdog = watchdog;
-        this.watchdogThread = new PartThreads("jangada-" + config.self(), member::fail);
+        this.watchdogThread = scheduler.newRunner("jangada-" + config.self(), member::fail);
         watchdogThread.start("watchdog", watchdog, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
     }
 
@@ -279,7 +284,8 @@ public final class Node<R> implements AutoCloseable {
                         new Member.Wakes(driver, apply, snapshot, lane -> raise(disk, lane)),
                         new Member.Instruments(Probes.NONE, events),
                         versions);
-        PartThreads threads = new PartThreads("jangada-" + config.self(), member::fail);
+        PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
+        PartRunner threads = scheduler.newRunner("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->
                 threads.start(
                         lane.name().toLowerCase(Locale.ROOT),
@@ -305,7 +311,7 @@ public final class Node<R> implements AutoCloseable {
         RequestWatchdog watchdog = member.newWatchdog();
         threads.start(
                 "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
-        Node<R> node = new Node<>(config, member, transport, threads, watchdog, log);
+        Node<R> node = new Node<>(config, member, transport, scheduler, threads, watchdog, log);
         try {
             transport.start(member.receiver());
         } catch (RuntimeException failure) {
@@ -731,23 +737,11 @@ public final class Node<R> implements AutoCloseable {
 
     /** Like {@link #stop()}, with the timeout for {@link #close(Duration)}. */
     public void stop(Duration closeTimeout) {
-        if (status().role() == Standing.LEADER && members().voters().size() > 1) {
-            try {
-                TransferOutcome outcome =
-                        transferLeadership(null)
-                                .get(2 * config.core().electionTimeoutMin(), TimeUnit.NANOSECONDS);
-                if (!(outcome instanceof TransferOutcome.Transferred)) {
-                    log(
-                            "leadership transfer before shutdown failed; the remaining members will"
-                                    + " elect a leader");
-                }
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException failure) {
-                log(
-                        "leadership transfer before shutdown timed out; the remaining members will"
-                                + " elect a leader");
-            }
+        switch (HandOver.attempt(this, config.core().electionTimeoutMin())) {
+            case NOT_NEEDED, TRANSFERRED -> {}
+            case FAILED -> log(HAND_OVER_FAILURE.formatted("failed"));
+            case TIMED_OUT -> log(HAND_OVER_FAILURE.formatted("timed out"));
+            case INTERRUPTED -> Thread.currentThread().interrupt();
         }
         close(closeTimeout);
     }
@@ -810,10 +804,10 @@ public final class Node<R> implements AutoCloseable {
             return;
         }
         Thread caller = Thread.currentThread();
-        Thread closer = threads.runAndWait("close", () -> shutDown(caller), timeoutNanos);
+        threads.runShutdown(() -> shutDown(caller), timeoutNanos);
         if (!closed.isDone()) {
             closeTimedOut = true;
-            TimeoutException stuck = threads.describeStuck(closer);
+            TimeoutException stuck = threads.describeStuck();
             String message =
                     "member %s did not close within %d ms: %s; its directory stays locked until that thread returns"
                             .formatted(config.self(), timeout.toMillis(), stuck.getMessage());
@@ -860,7 +854,7 @@ public final class Node<R> implements AutoCloseable {
     private void stopThreads(Thread caller) {
         threads.stop(caller);
         if (closeTimedOut) {
-            threads.stop();
+            threads.stop(Thread.currentThread());
         }
     }
 }

@@ -2,8 +2,11 @@ package io.jangada.node.internal.thread;
 
 import io.jangada.node.Part;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -15,7 +18,7 @@ import java.util.function.Supplier;
  * threads. The threads are never interrupted, because an interrupt could close a file channel of
  * the state machine.
  */
-public final class PartThreads {
+public final class PartThreads implements PartRunner {
     private static final long REPORT_RETRY_NANOS = 10_000_000;
 
     private final String namePrefix;
@@ -23,6 +26,7 @@ public final class PartThreads {
     private final List<Thread> threads = new ArrayList<>();
     private final List<WakeSignal> signals = new ArrayList<>();
     private volatile boolean stopped;
+    private @Nullable Thread closer;
 
     /** The callback is invoked when a thread dies of an exception that its part threw. */
     public PartThreads(String namePrefix, BiConsumer<String, Throwable> onThreadFailure) {
@@ -30,10 +34,7 @@ public final class PartThreads {
         this.onThreadFailure = onThreadFailure;
     }
 
-    /**
-     * Starts a thread that runs {@code part} until {@link #stop}. When idle, it waits for {@code
-     * signal} or for the given time.
-     */
+    @Override
     public void start(String partName, Part part, WakeSignal signal, long idleNanosMax) {
         Thread thread =
                 new Thread(() -> run(part, signal, idleNanosMax), namePrefix + "-" + partName);
@@ -44,7 +45,7 @@ public final class PartThreads {
         thread.start();
     }
 
-    /** Returns a source of the current stack of a started part, which any thread may use. */
+    @Override
     public Supplier<List<StackTraceElement>> stackOf(String partName) {
         String name = namePrefix + "-" + partName;
         Thread thread =
@@ -82,12 +83,7 @@ public final class PartThreads {
         }
     }
 
-    /** Lets every thread finish its turn, and joins all of them except the calling thread. */
-    public void stop() {
-        stop(Thread.currentThread());
-    }
-
-    /** Like {@link #stop()}, on behalf of a thread that waits for the caller and is not joined. */
+    @Override
     public void stop(Thread waiting) {
         stopped = true;
         signals.forEach(WakeSignal::run);
@@ -99,27 +95,22 @@ public final class PartThreads {
         }
     }
 
-    /**
-     * Runs {@code task} on a new thread, and returns that once it has ended or the time is over.
-     */
-    public Thread runAndWait(String name, Runnable task, long waitNanos) {
-        Thread thread = new Thread(task, namePrefix + "-" + name);
-        thread.setDaemon(true);
-        thread.start();
-        join(thread, waitNanos);
-        return thread;
+    @Override
+    public void runShutdown(Runnable shutdown, long waitNanos) {
+        closer = new Thread(shutdown, namePrefix + "-close");
+        closer.setDaemon(true);
+        closer.start();
+        join(closer, waitNanos);
     }
 
-    /**
-     * Returns an exception with the name and the stack of the thread that holds up {@code closer}.
-     */
-    public TimeoutException describeStuck(Thread closer) {
+    @Override
+    public TimeoutException describeStuck() {
         Thread stuck =
                 threads.stream()
                         .filter(thread ->
                                 thread.isAlive() && !thread.equals(Thread.currentThread()))
                         .findFirst()
-                        .orElse(closer);
+                        .orElse(Objects.requireNonNull(closer));
         TimeoutException where =
                 new TimeoutException("the thread " + stuck.getName() + " is still running");
         where.setStackTrace(stuck.getStackTrace());

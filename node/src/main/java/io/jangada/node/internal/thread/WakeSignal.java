@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Wakes the single thread that runs a {@link Part}. Raising the signal is cheap and idempotent, and
- * a signal raised between two turns is never lost. It uses volatile fields and parking, because a
+ * Asks for the next turn of a {@link Part}. Raising the signal is cheap and idempotent, and a
+ * signal raised between two turns is never lost. It uses volatile fields and parking, because a
  * lock would cost more than the handoff itself.
  */
 public final class WakeSignal implements Runnable {
     private volatile boolean raised;
     private volatile boolean deferred;
-    private volatile @Nullable Thread waiter;
+    private volatile @Nullable Runnable waiter;
 
     /** Raises the signal. The part's next turn sees everything that was queued before this call. */
     @Override
@@ -26,9 +26,9 @@ public final class WakeSignal implements Runnable {
     }
 
     private void wake() {
-        Thread thread = waiter;
-        if (raised && !deferred && thread != null) {
-            LockSupport.unpark(thread);
+        Runnable idle = waiter;
+        if (raised && !deferred && idle != null) {
+            idle.run();
         }
     }
 
@@ -63,10 +63,25 @@ public final class WakeSignal implements Runnable {
             // With all cores busy, a producer often queues work meanwhile, which saves a park.
             Thread.yield();
         }
-        waiter = Thread.currentThread();
-        if (!raised) {
+        Thread thread = Thread.currentThread();
+        if (arm(() -> LockSupport.unpark(thread))) {
             LockSupport.parkNanos(this, nanos);
         }
+        clear();
+    }
+
+    /**
+     * Makes the signal call {@code onRaised}, which must not block, until {@link #clear}.
+     *
+     * @return false if the signal is already raised, so that the part must not wait
+     */
+    public boolean arm(Runnable onRaised) {
+        waiter = onRaised;
+        return !raised;
+    }
+
+    /** Ends a wait. The part must get a turn afterwards. */
+    public void clear() {
         waiter = null;
         raised = false;
     }

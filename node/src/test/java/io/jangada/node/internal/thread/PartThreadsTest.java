@@ -29,7 +29,7 @@ class PartThreadsTest {
         }
         Part stopping =
                 () -> {
-                    threads.stop();
+                    threads.stop(Thread.currentThread());
                     return true;
                 };
         assertThat(CompletableFuture.supplyAsync(signal.deferDuring(stopping)::turn))
@@ -58,7 +58,7 @@ class PartThreadsTest {
         assertThat(reported)
                 .succeedsWithin(1, TimeUnit.MINUTES)
                 .isEqualTo("test-apply failed: out of memory");
-        threads.stop();
+        threads.stop(Thread.currentThread());
     }
 
     /** The signal is never raised, and the default idle time is an hour. */
@@ -86,6 +86,6 @@ class PartThreadsTest {
                 TimeUnit.HOURS.toNanos(1));
 
         assertThat(turns.await(1, TimeUnit.MINUTES)).isTrue();
-        threads.stop();
+        threads.stop(Thread.currentThread());
     }
 }

@@ -1,0 +1,30 @@
+package io.jangada.node.internal.thread;
+
+import io.jangada.node.Part;
+
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Gives turns to the parts of one member. Turns of one part never overlap. */
+public interface PartRunner {
+    /**
+     * Runs {@code part} until {@link #stop}. After a turn without work, the next is due when {@code
+     * signal} is raised, or after the part's {@linkplain Part#patience idle time}.
+     */
+    void start(String partName, Part part, WakeSignal signal, long idleNanosMax);
+
+    /** Returns a source of the current stack of a started part, which any thread may use. */
+    Supplier<List<StackTraceElement>> stackOf(String partName);
+
+    /** Starts no more turns, and waits for those in progress, except one on {@code waiting}. */
+    void stop(Thread waiting);
+
+    /** Runs the member's shutdown, which may block, and waits for it at most {@code waitNanos}. */
+    void runShutdown(Runnable shutdown, long waitNanos);
+
+    /**
+     * Returns an exception with the name and the stack of the thread that holds up the shutdown.
+     */
+    TimeoutException describeStuck();
+}

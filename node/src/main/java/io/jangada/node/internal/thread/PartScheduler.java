@@ -1,0 +1,25 @@
+package io.jangada.node.internal.thread;
+
+import io.jangada.node.Clock;
+import io.jangada.node.Node;
+
+import java.util.function.BiConsumer;
+
+/**
+ * A clock that also decides on which threads a member's parts run. The two belong together, because
+ * an idle part is due again after a time on this clock. Any number of members may share a
+ * scheduler.
+ *
+ * <p>{@link Node#start} uses a clock of this type to run its parts, and {@link PartThreads} with
+ * any other, which keeps this port out of the public API.
+ */
+public interface PartScheduler extends Clock {
+    /**
+     * Returns a runner for parts that stop together.
+     *
+     * @param onFailure is told why, when a part has thrown. That part gets no more turns
+     */
+    default PartRunner newRunner(String name, BiConsumer<String, Throwable> onFailure) {
+        return new PartThreads(name, onFailure);
+    }
+}
