@@ -1,5 +1,5 @@
 /** The transport between Raft members, over gRPC. */
-@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
+@SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.jangada.transport {
     requires transitive io.jangada.node;
     requires transitive com.google.protobuf;
@@ -15,5 +15,7 @@ module io.jangada.transport {
     requires jdk.unsupported;
 
     exports io.jangada.transport;
+    exports io.jangada.transport.internal.socket to
+            io.jangada.embedded;
     exports io.jangada.transport.wire;
 }

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -149,23 +148,6 @@ public record Address(InetSocketAddress socket, boolean tls) {
         return socket.isUnresolved()
                 ? socket.getHostString()
                 : socket.getAddress().getHostAddress();
-    }
-
-    /**
-     * Returns the HTTP/2 authority, from which gRPC also takes the host for TLS. If {@link URI}
-     * finds no host in it, gRPC takes the whole authority as the host, so the port is left out.
-     */
-    String authority() {
-        if (socketPath() != null) {
-            return host().isEmpty() ? "localhost" : host().replaceAll("[^\\w.~-]", "-");
-        }
-        String host = bracketed(host().replaceFirst("%.*", ""));
-        String withPort = host + ":" + socket.getPort();
-        try {
-            return new URI("//" + withPort).getHost() != null ? withPort : host;
-        } catch (URISyntaxException malformed) {
-            return host;
-        }
     }
 
     private static String bracketed(String host) {

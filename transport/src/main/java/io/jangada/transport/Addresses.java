@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -126,13 +125,9 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
     /** Returns each member's parsed addresses. Members without a valid URL are omitted. */
     public SortedMap<ServerId, List<Address>> sockets() {
         TreeMap<ServerId, List<Address>> sockets = new TreeMap<>();
-        urls.forEach((member, memberUrls) -> sockets.put(member, parseAll(memberUrls)));
+        urls.forEach(
+                (member, memberUrls) -> sockets.put(member, PeerProtocol.parseUrls(memberUrls)));
         sockets.values().removeIf(List::isEmpty);
         return sockets;
-    }
-
-    /** Parses URLs, skipping invalid ones. */
-    static List<Address> parseAll(List<String> memberUrls) {
-        return memberUrls.stream().map(Address::of).filter(Objects::nonNull).toList();
     }
 }

@@ -75,7 +75,7 @@ final class FoundingExchange {
      * @param certified whether the caller's certificate, if one is required, covers such addresses
      */
     void onMismatchedHello(HelloHeader hello, Predicate<List<Address>> certified) {
-        List<Address> advertised = Addresses.parseAll(hello.peerUrls());
+        List<Address> advertised = PeerProtocol.parseUrls(hello.peerUrls());
         if (guard != null
                 && guard.founding().isSoleFounder()
                 && showsData(hello)

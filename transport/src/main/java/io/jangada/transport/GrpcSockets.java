@@ -25,8 +25,8 @@ final class GrpcSockets {
         ServerBuilder<?> builder = sockets.newServerBuilder(settings);
         GrpcLogThrottle.install(builder.getClass().getPackageName());
         return builder.directExecutor()
-                .maxInboundMessageSize(settings.limits().messageBytesMax())
-                .maxInboundMetadataSize(TransportSettings.INITIAL_CLUSTER_BYTES_MAX * 2)
+                .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()))
+                .maxInboundMetadataSize(PeerProtocol.INITIAL_CLUSTER_BYTES_MAX * 2)
                 .decompressorRegistry(DecompressorRegistry.emptyInstance())
                 .compressorRegistry(CompressorRegistry.newEmptyInstance())
                 .handshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -78,7 +78,7 @@ final class GrpcSockets {
         if (address.socketPath() == null) {
             builder.nameResolverFactory(HostResolver.factory(address));
         } else {
-            builder.overrideAuthority(address.authority());
+            builder.overrideAuthority(HostResolver.authority(address));
         }
         // Members connect directly, ignoring any web proxy in the environment.
         return builder.proxyDetector(ignored -> null).disableServiceConfigLookUp();

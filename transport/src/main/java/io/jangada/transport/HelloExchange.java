@@ -93,7 +93,7 @@ final class HelloExchange {
 
     /** Whether the request comes from the address of a member that has run in this cluster. */
     boolean isFormerMember(PeerMessages.FormerMemberRequest request) {
-        Set<Address> addresses = Set.copyOf(Addresses.parseAll(request.peerUrls()));
+        Set<Address> addresses = Set.copyOf(PeerProtocol.parseUrls(request.peerUrls()));
         return request.token().equals(clusterToken)
                 && !founding.hasEmptyLog()
                 && peers.configuredIds().stream()
@@ -337,13 +337,13 @@ final class HelloExchange {
      */
     private boolean isAdvertisedAddressCredible(
             X509Certificate certificate, ServerId from, HelloHeader hello) {
-        List<Address> advertised = Addresses.parseAll(hello.peerUrls());
+        List<Address> advertised = PeerProtocol.parseUrls(hello.peerUrls());
         if (!peers.isMember(from)) {
             return coversAny(certificate, advertised);
         }
         Set<String> otherMembersHosts =
                 Stream.concat(
-                                Addresses.parseAll(peers.ownUrls()).stream(),
+                                PeerProtocol.parseUrls(peers.ownUrls()).stream(),
                                 peers.configuredIds().stream()
                                         .filter(other -> !other.equals(from))
                                         .flatMap(
@@ -414,7 +414,8 @@ final class HelloExchange {
                 hello.peerUrls().stream()
                         .filter(url ->
                                 certificate == null
-                                        || coversAny(certificate, Addresses.parseAll(List.of(url))))
+                                        || coversAny(
+                                                certificate, PeerProtocol.parseUrls(List.of(url))))
                         .toList();
         return urls.isEmpty()
                 ? new Refused(describeUnknownMember(hello))

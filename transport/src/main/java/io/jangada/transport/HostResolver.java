@@ -7,6 +7,7 @@ import io.grpc.Status;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +60,7 @@ final class HostResolver extends NameResolver {
 
     @Override
     public String getServiceAuthority() {
-        return address.authority();
+        return authority(address);
     }
 
     @Override
@@ -88,4 +89,24 @@ final class HostResolver extends NameResolver {
 
     @Override
     public void shutdown() {}
+
+    /**
+     * Returns the HTTP/2 authority, from which gRPC also takes the host for TLS. If {@link URI}
+     * finds no host in it, gRPC takes the whole authority as the host, so the port is left out.
+     */
+    static String authority(Address address) {
+        if (address.socketPath() != null) {
+            return address.host().isEmpty()
+                    ? "localhost"
+                    : address.host().replaceAll("[^\\w.~-]", "-");
+        }
+        String name = address.host().replaceFirst("%.*", "");
+        String host = name.contains(":") ? "[" + name + "]" : name;
+        String withPort = host + ":" + address.socket().getPort();
+        try {
+            return new URI("//" + withPort).getHost() != null ? withPort : host;
+        } catch (URISyntaxException malformed) {
+            return host;
+        }
+    }
 }

@@ -478,7 +478,7 @@ final class OutboundConnection {
             CallOptions options =
                     CallOptions.DEFAULT
                             .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
-                            .withMaxInboundMessageSize(limits.messageBytesMax());
+                            .withMaxInboundMessageSize(PeerProtocol.messageBytesMax(limits));
             ClientCalls.asyncUnaryCall(
                     withHello.newCall(PeerProtocol.ASK, options),
                     PeerMessages.encodeContent(request),

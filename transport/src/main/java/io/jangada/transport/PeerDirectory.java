@@ -206,7 +206,7 @@ final class PeerDirectory {
 
     /** Records the URLs that a verified member advertises. */
     synchronized void recordVerified(ServerId member, List<String> urls) {
-        AdvertisedAddresses next = new AdvertisedAddresses(Addresses.parseAll(urls), true);
+        AdvertisedAddresses next = new AdvertisedAddresses(PeerProtocol.parseUrls(urls), true);
         if (isMember(member) && !next.equals(advertised.put(member, next))) {
             publishView(view.members, view.ownUrls, view.peers);
         }
@@ -219,7 +219,7 @@ final class PeerDirectory {
      */
     synchronized boolean recordUnverified(
             ServerId peer, List<String> urls, long memberAtIndexPlusOne) {
-        List<Address> addresses = Addresses.parseAll(urls);
+        List<Address> addresses = PeerProtocol.parseUrls(urls);
         if (addresses.isEmpty() || peer.equals(settings.self())) {
             return false;
         }

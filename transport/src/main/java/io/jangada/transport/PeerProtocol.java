@@ -3,6 +3,9 @@ package io.jangada.transport;
 import io.grpc.MethodDescriptor;
 import io.jangada.raft.Bytes;
 
+import java.util.List;
+import java.util.Objects;
+
 /**
  * The constants and gRPC method descriptors of the peer protocol. {@code transport/DESIGN.md}
  * describes the wire format.
@@ -50,6 +53,9 @@ final class PeerProtocol {
     /** An RPC outside the Raft protocol, sent on the {@link ConnectionType#CONTROL} connection. */
     static final MethodDescriptor<Bytes, Bytes> ASK = unary("Ask");
 
+    /** The most bytes of UTF-8 in the initial cluster, which is sent in a header. */
+    static final int INITIAL_CLUSTER_BYTES_MAX = 16 << 10;
+
     private PeerProtocol() {}
 
     /** {@link PeerMessages} encodes and decodes the messages. */
@@ -58,5 +64,15 @@ final class PeerProtocol {
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
                 .build();
+    }
+
+    /** The size in bytes of the largest gRPC message. */
+    static int messageBytesMax(TransportLimits limits) {
+        return BATCH_HEADER_BYTES + Math.max(limits.frameBytesMax(), limits.batchBytesMax());
+    }
+
+    /** Parses URLs, skipping invalid ones. */
+    static List<Address> parseUrls(List<String> memberUrls) {
+        return memberUrls.stream().map(Address::of).filter(Objects::nonNull).toList();
     }
 }

@@ -111,9 +111,4 @@ public record TransportLimits(
                 connectTimeout,
                 connectionsMax);
     }
-
-    /** The size in bytes of the largest gRPC message. */
-    int messageBytesMax() {
-        return PeerProtocol.BATCH_HEADER_BYTES + Math.max(frameBytesMax, batchBytesMax);
-    }
 }

@@ -36,9 +36,6 @@ public record TransportSettings(
         @Nullable PeerTls tls,
         TransportLimits limits) {
 
-    /** The most bytes of UTF-8 in the initial cluster, which is sent in a header. */
-    static final int INITIAL_CLUSTER_BYTES_MAX = 16 << 10;
-
     public TransportSettings {
         listen = List.copyOf(listen);
         TreeMap<ServerId, List<Address>> copy = new TreeMap<>();
@@ -58,7 +55,7 @@ public record TransportSettings(
                 "every peer must have at least one address");
         Check.that(incarnation != 0, "incarnation must not be 0");
         Check.that(
-                initialCluster.length() <= INITIAL_CLUSTER_BYTES_MAX / 4,
+                initialCluster.length() <= PeerProtocol.INITIAL_CLUSTER_BYTES_MAX / 4,
                 "initialCluster must have at most 4096 characters, had " + initialCluster.length());
     }
 

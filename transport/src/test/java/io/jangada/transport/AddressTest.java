@@ -33,7 +33,7 @@ final class AddressTest {
         Address address = Address.plain(InetSocketAddress.createUnresolved(host, 1));
         assertThat(Address.of(url)).isEqualTo(address);
         assertThat(address.socketPath()).isNull();
-        assertThat(address.authority()).isEqualTo(authority);
+        assertThat(HostResolver.authority(address)).isEqualTo(authority);
     }
 
     @ParameterizedTest

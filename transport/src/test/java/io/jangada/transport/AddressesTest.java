@@ -49,7 +49,7 @@ class AddressesTest {
     @Test
     void parsingSkipsInvalidUrls() {
         assertThat(
-                        Addresses.parseAll(
+                        PeerProtocol.parseUrls(
                                 List.of(
                                         "http://h:7",
                                         "http://[::1]:8",

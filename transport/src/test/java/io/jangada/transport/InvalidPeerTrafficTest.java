@@ -239,7 +239,7 @@ class InvalidPeerTrafficTest {
 
     @Test
     void oversizedMessageEndsStream() {
-        byte[] large = new byte[TestTransport.LIMITS.messageBytesMax() + 1];
+        byte[] large = new byte[PeerProtocol.messageBytesMax(TestTransport.LIMITS) + 1];
         Status end = closingStatus(PeerProtocol.FRAMES, hello(), large);
         // The stream is cut off before the message is parsed.
         assertThat(end.getCode()).isEqualTo(Status.Code.CANCELLED);

@@ -154,7 +154,7 @@ final class IdentityFile {
                     body.getLong(at),
                     body.getLong(at + 8),
                     body.getLong(at + 16),
-                    new WalReplayer.ChainPosition(body.getLong(at + 24), body.getInt(at + 32)),
+                    new ChainPosition(body.getLong(at + 24), body.getInt(at + 32)),
                     body.getLong(at + 36));
         }
 

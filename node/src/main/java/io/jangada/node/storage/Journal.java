@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 public final class Journal implements AutoCloseable {
     private final Disk disk;
     private final Limits limits;
-    private final RecoveryTailWriter.OpenedWal opened;
+    private final OpenedWal opened;
     private final WalEntryCache entryCache;
     private final SuspectEntries suspects;
     private final RecoveredDamage damage;
@@ -46,7 +46,7 @@ public final class Journal implements AutoCloseable {
     Journal(
             Disk disk,
             Limits limits,
-            RecoveryTailWriter.OpenedWal opened,
+            OpenedWal opened,
             Entries log,
             RecoveredDamage damage,
             @Nullable MachinePosition machinePosition) {

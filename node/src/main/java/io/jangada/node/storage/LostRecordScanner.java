@@ -78,7 +78,7 @@ final class LostRecordScanner {
         long highest = reader.identity().content().lastSegment();
         for (String file : files) {
             Long number = WalLayout.segmentNumber(file);
-            number = number == null ? Repair.unfinishedSegmentNumber(file, reader) : number;
+            number = number == null ? unfinishedSegmentNumber(file, reader) : number;
             if (number != null && number >= first) {
                 scanner.read(disk, reader.identity().content().storageId(), file, number);
                 read.add(number);
@@ -170,5 +170,25 @@ final class LostRecordScanner {
     /** Whether a later configuration exists, or may exist, that cannot be read. */
     boolean mayHideConfiguration() {
         return mayHaveLostRecords || latestConfigurationOrdinal > readableConfigurationOrdinal;
+    }
+
+    /**
+     * The part of a discarded file's name that identifies this repair: the identity file's sequence
+     * number, which changes only in the repair's last step.
+     */
+    static String repairTag(RecoveryReader reader) {
+        return "%x-".formatted(reader.identityBlock().sequence());
+    }
+
+    /** The segment number of {@code file} if an unfinished repair renamed it; otherwise null. */
+    private static @Nullable Long unfinishedSegmentNumber(String file, RecoveryReader reader) {
+        int at = file.indexOf('-', WalLayout.DISCARDED_PREFIX.length());
+        boolean tagged =
+                file.startsWith(WalLayout.DISCARDED_PREFIX)
+                        && at > 0
+                        && file.startsWith(repairTag(reader), at + 1);
+        return tagged
+                ? WalLayout.segmentNumber(file.substring(at + 1 + repairTag(reader).length()))
+                : null;
     }
 }

@@ -5,10 +5,7 @@ import io.jangada.raft.Check;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * The metadata of a snapshot: its last entry, the cluster configuration, and a checksum for each
@@ -30,18 +27,6 @@ public record Manifest(
     /** The maximum number of chunks; 64 GiB of data with chunks of 1 MiB. */
     public static final int CHUNKS_MAX = 64 << 10;
 
-    /** The format of a full snapshot's manifest, which is the only one that members exchange. */
-    static final int VERSION = 1;
-
-    /** The same layout for a checkpoint. A release that would take it for a snapshot refuses it. */
-    static final int CHECKPOINT_VERSION = 2;
-
-    /** The largest chunk size that {@link #decode} accepts. */
-    private static final int CHUNK_BYTES_MAX = 16 << 20;
-
-    private static final int MAGIC = 0x4a4e4753;
-    private static final int HEADER_BYTES = 48;
-
     public Manifest {
         Check.that(
                 index > 0 && term > 0,
@@ -51,17 +36,13 @@ public record Manifest(
                 "members must be at most 64 KiB, was " + members.size() + " bytes");
         Check.that(chunkBytes > 0, "chunkBytes must be positive, was " + chunkBytes);
         Check.that(bytes >= 0, "bytes must not be negative, was " + bytes);
-        long chunks = chunkCount(bytes, chunkBytes);
+        long chunks = ManifestCodec.chunkCount(bytes, chunkBytes);
         Check.that(
                 checksums.size() == chunks,
                 chunks + " chunks need as many checksums, got " + checksums.size());
         Check.that(
                 chunks <= CHUNKS_MAX, "a snapshot must have at most 65536 chunks, had " + chunks);
         checksums = List.copyOf(checksums);
-    }
-
-    private static long chunkCount(long bytes, int chunkBytes) {
-        return (bytes + chunkBytes - 1) / chunkBytes;
     }
 
     /** The number of chunks. */
@@ -75,83 +56,13 @@ public record Manifest(
         return (int) Math.min(chunkBytes, bytes - (long) number * chunkBytes);
     }
 
-    /** Whether {@code contents} have the size and checksum of chunk {@code number}. */
-    boolean matchesChunk(int number, ByteBuffer contents) {
-        return contents.remaining() == chunkSize(number) && crc(contents) == checksums.get(number);
-    }
-
-    static int crc(ByteBuffer contents) {
-        CRC32C crc = new CRC32C();
-        crc.update(contents.slice());
-        return (int) crc.getValue();
-    }
-
     /** Encodes this manifest, with a checksum, for the disk or the network. */
     public Bytes encode() {
-        return encode(VERSION);
-    }
-
-    Bytes encode(int version) {
-        ByteBuffer target =
-                ByteBuffer.allocate(HEADER_BYTES + members.size() + 4 * checksums.size() + 4);
-        target.putInt(MAGIC).putShort((short) version).putShort((short) 0);
-        target.putLong(index).putLong(term).putLong(bytes);
-        target.putInt(chunkBytes).putInt(members.size()).putInt(checksums.size());
-        int all = target.position();
-        target.putInt(0);
-        members.writeTo(target);
-        int first = target.position();
-        checksums.forEach(target::putInt);
-        target.putInt(all, WalRecordHeader.crc(target, first, target.position() - first));
-        target.putInt(WalRecordHeader.crc(target, 0, target.position()));
-        return Bytes.owned(target.array());
-    }
-
-    /** The format version of an encoded manifest, or 0 if it is corrupt. */
-    static int version(ByteBuffer source) {
-        int end = source.limit() - 4;
-        boolean intact =
-                end > 6
-                        && source.getInt(0) == MAGIC
-                        && source.getInt(end) == WalRecordHeader.crc(source, 0, end);
-        return intact ? Short.toUnsignedInt(source.getShort(4)) : 0;
+        return ManifestCodec.encode(this, ManifestCodec.VERSION);
     }
 
     /** Decodes a manifest; returns null if it is corrupt or has an unknown format version. */
     public static @Nullable Manifest decode(Bytes encoded) {
-        return decode(encoded, VERSION);
-    }
-
-    static @Nullable Manifest decode(Bytes encoded, int version) {
-        ByteBuffer source = ByteBuffer.wrap(encoded.toArray());
-        if (version(source) != version || source.limit() < HEADER_BYTES + 4) {
-            return null;
-        }
-        int membersBytes = source.getInt(36);
-        int count = source.getInt(40);
-        long bytes = source.getLong(24);
-        int chunkBytes = source.getInt(32);
-        if (membersBytes < 0
-                || membersBytes > MEMBERS_MAX
-                || count < 0
-                || count > CHUNKS_MAX
-                || source.limit() != HEADER_BYTES + membersBytes + 4 * count + 4
-                || chunkBytes <= 0
-                || chunkBytes > CHUNK_BYTES_MAX
-                || bytes < 0
-                || chunkCount(bytes, chunkBytes) != count
-                || source.getLong(8) <= 0
-                || source.getLong(16) <= 0
-                || source.getInt(44)
-                        != WalRecordHeader.crc(source, HEADER_BYTES + membersBytes, 4 * count)) {
-            return null;
-        }
-        List<Integer> checksums = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            checksums.add(source.getInt(HEADER_BYTES + membersBytes + 4 * i));
-        }
-        Bytes members = encoded.slice(HEADER_BYTES, HEADER_BYTES + membersBytes);
-        return new Manifest(
-                source.getLong(8), source.getLong(16), members, bytes, chunkBytes, checksums);
+        return ManifestCodec.decode(encoded, ManifestCodec.VERSION);
     }
 }

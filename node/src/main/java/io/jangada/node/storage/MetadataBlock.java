@@ -67,7 +67,7 @@ record MetadataBlock(
         block.putInt(MAGIC).putShort((short) version).putShort((short) kind.code);
         block.putLong(clusterId).putLong(incarnation).putLong(sequence);
         block.putInt(copy).putInt(body.remaining()).put(body.duplicate());
-        block.putInt(CHECKSUM_OFFSET, WalRecordHeader.crc(block, 0, CHECKSUM_OFFSET));
+        block.putInt(CHECKSUM_OFFSET, WalLayout.crc(block, 0, CHECKSUM_OFFSET));
         return block.clear();
     }
 
@@ -86,7 +86,7 @@ record MetadataBlock(
         if (source.hasRemaining()
                 || source.getInt(0) != MAGIC
                 || source.getInt(CHECKSUM_OFFSET)
-                        != WalRecordHeader.crc(source.flip(), 0, CHECKSUM_OFFSET)) {
+                        != WalLayout.crc(source.flip(), 0, CHECKSUM_OFFSET)) {
             return null;
         }
         int version = Short.toUnsignedInt(source.getShort(4));

@@ -189,7 +189,7 @@ public final class Recovery {
         reader.requireOwnMachine(alone && !forcingNewCluster);
         reader.readJournal(alone, forcingNewCluster);
         reader.requireNoRollback();
-        RecoveryWriter.ReadResult found = reader.result(reader.chooseSource());
+        ReadResult found = reader.result(reader.chooseSource());
         disk.requireLock();
         return new RecoveryWriter(
                         disk, limits, identity, found, forcingNewCluster ? newCluster : null)

@@ -35,7 +35,7 @@ final class RecoveryReader {
     private @Nullable WalSegmentBoundaries boundaries;
     private @Nullable RecoverySegmentReader segmentReader;
     private RecoverySegmentReader.@Nullable Result segmentResult;
-    private WalReplayer.@Nullable ChainPosition lastSegmentStart;
+    private @Nullable ChainPosition lastSegmentStart;
     private WalReplayer.@Nullable ReplayedTail tail;
 
     RecoveryReader(Disk disk, List<String> files, FindingCollector findings) {
@@ -326,8 +326,8 @@ final class RecoveryReader {
     }
 
     /** The result of all steps, once they have succeeded. */
-    RecoveryWriter.ReadResult result(RecoverySource source) {
-        return new RecoveryWriter.ReadResult(
+    ReadResult result(RecoverySource source) {
+        return new ReadResult(
                 requireRead(segmentResult),
                 replay(),
                 requireRead(lastSegmentStart),

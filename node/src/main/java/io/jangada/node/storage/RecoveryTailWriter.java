@@ -3,8 +3,6 @@ package io.jangada.node.storage;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.List;
 
@@ -33,24 +31,6 @@ final class RecoveryTailWriter {
             WalSegmentBoundaries boundaries,
             WalSegment segment,
             int batchBytes) {}
-
-    /**
-     * The state of a recovered write-ahead log, ready to append to {@code segment} after {@code
-     * end}.
-     *
-     * @param reserve a blank segment for the next start, if there is one
-     */
-    record OpenedWal(
-            StorageId storageId,
-            IdentityFile identity,
-            WalSegment segment,
-            @Nullable WalSegment reserve,
-            WalReplayer.ChainPosition end,
-            long voteSequence,
-            WalEntryIndex entryIndex,
-            WalSegmentBoundaries boundaries,
-            SnapshotInventory snapshots,
-            RepairFiles repairs) {}
 
     /** One record to be written. */
     record TailRecord(WalRecordType type, long index, long term, Bytes payload) {}
@@ -83,14 +63,12 @@ final class RecoveryTailWriter {
      * Writes {@code items} after {@code before}, fsyncs and renames the segment, and returns the
      * new end of the log.
      */
-    static WalReplayer.ChainPosition write(
-            Target target, WalReplayer.ChainPosition before, List<TailRecord> items)
+    static ChainPosition write(Target target, ChainPosition before, List<TailRecord> items)
             throws IOException {
         return new RecoveryTailWriter(target).write(before, items);
     }
 
-    private WalReplayer.ChainPosition write(
-            WalReplayer.ChainPosition before, List<TailRecord> items) throws IOException {
+    private ChainPosition write(ChainPosition before, List<TailRecord> items) throws IOException {
         batch.begin(target.segment, before.ordinal(), before.chain());
         for (TailRecord item : items) {
             if (!batch.add(item.type(), item.index(), item.term(), item.payload())) {
@@ -106,7 +84,7 @@ final class RecoveryTailWriter {
         target.disk.force(TMP_FILE);
         target.disk.rename(TMP_FILE, target.segment.file);
         target.disk.forceDirectory();
-        return new WalReplayer.ChainPosition(batch.lastOrdinal(), batch.chain());
+        return new ChainPosition(batch.lastOrdinal(), batch.chain());
     }
 
     private void flush() throws IOException {

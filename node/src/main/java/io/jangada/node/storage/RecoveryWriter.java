@@ -27,7 +27,7 @@ final class RecoveryWriter {
     private final IdentityFile identity;
     private final RecoverySegmentReader.Result segments;
     private final WalReplayer replay;
-    private final WalReplayer.ChainPosition lastSegmentStart;
+    private final ChainPosition lastSegmentStart;
     private final WalReplayer.ReplayedTail tail;
     private final WalEntryIndex entryIndex;
     private final WalSegmentBoundaries boundaries;
@@ -59,41 +59,20 @@ final class RecoveryWriter {
         this.disk = disk;
         this.limits = limits;
         this.identity = identity;
-        this.segments = found.segments;
-        this.replay = found.replay;
-        this.lastSegmentStart = found.lastSegmentStart;
-        this.tail = found.tail;
-        this.entryIndex = found.entryIndex;
-        this.boundaries = found.boundaries;
-        this.snapshotInventory = found.snapshotInventory;
-        this.source = found.source;
-        this.machine = found.machine;
-        this.repairs = found.repairs;
-        this.lostSnapshot = found.lostSnapshot;
+        this.segments = found.segments();
+        this.replay = found.replay();
+        this.lastSegmentStart = found.lastSegmentStart();
+        this.tail = found.tail();
+        this.entryIndex = found.entryIndex();
+        this.boundaries = found.boundaries();
+        this.snapshotInventory = found.snapshotInventory();
+        this.source = found.source();
+        this.machine = found.machine();
+        this.repairs = found.repairs();
+        this.lostSnapshot = found.lostSnapshot();
         this.newCluster = newCluster;
         this.snapshot = source == RecoverySource.LOST ? null : snapshotInventory.newest();
     }
-
-    /**
-     * The result of the reading phase.
-     *
-     * @param lastSegmentStart the log position at the start of the last segment
-     * @param tail the records kept from the last segment
-     * @param entryIndex the index of the entries in the earlier segments
-     * @param machine the position of a durable state machine; null for any other
-     */
-    record ReadResult(
-            RecoverySegmentReader.Result segments,
-            WalReplayer replay,
-            WalReplayer.ChainPosition lastSegmentStart,
-            WalReplayer.ReplayedTail tail,
-            WalEntryIndex entryIndex,
-            WalSegmentBoundaries boundaries,
-            SnapshotInventory snapshotInventory,
-            RecoverySource source,
-            @Nullable MachinePosition machine,
-            RepairFiles repairs,
-            @Nullable Manifest lostSnapshot) {}
 
     /** The vote as it was read. */
     record Vote(MetadataBlock block, HardState hardState) {}
@@ -120,15 +99,15 @@ final class RecoveryWriter {
         RecoveryTailWriter.Target target =
                 new RecoveryTailWriter.Target(
                         disk, storageId(), entryIndex, boundaries, segment, limits.batchBytesMax());
-        WalReplayer.ChainPosition end = RecoveryTailWriter.write(target, kept.before(), items);
+        ChainPosition end = RecoveryTailWriter.write(target, kept.before(), items);
         identity.registerSegment(reserve == null ? segment.number : reserve.number, end.ordinal());
         repairs.retain(log);
         deleteObsoleteFiles(kept);
         if (newCluster != null) {
             findings.add(Finding.Effect.NOTED, forcedClusterWarning());
         }
-        RecoveryTailWriter.OpenedWal opened =
-                new RecoveryTailWriter.OpenedWal(
+        OpenedWal opened =
+                new OpenedWal(
                         storageId(),
                         identity,
                         segment,
@@ -311,7 +290,7 @@ final class RecoveryWriter {
      * @param bytes the disk bytes that stay in use in the old file; 0 if it is deleted
      */
     private record TailSplit(
-            List<WalReplayer.KeptRecord> toCopy, WalReplayer.ChainPosition before, long bytes) {}
+            List<WalReplayer.KeptRecord> toCopy, ChainPosition before, long bytes) {}
 
     /**
      * Divides the last segment. A short one is copied entirely, so that restarts do not each leave
@@ -337,7 +316,7 @@ final class RecoveryWriter {
         WalReplayer.KeptRecord end = all.get(proven - 1);
         return new TailSplit(
                 all.subList(proven, all.size()),
-                new WalReplayer.ChainPosition(end.ordinal(), end.chain()),
+                new ChainPosition(end.ordinal(), end.chain()),
                 WalLayout.align(live, WalLayout.BLOCK));
     }
 

@@ -23,7 +23,6 @@ import java.util.List;
  */
 public final class Repair {
     private static final String TMP_FILE = "repair.tmp";
-    private static final String DISCARDED_PREFIX = "cut-";
 
     private final Disk disk;
     private final boolean alone;
@@ -201,7 +200,11 @@ public final class Repair {
             // It may demand a discarded entry before the member votes, and no peer can send that.
             BootFile.liftRestrictions(disk, reader.identity().content().identity());
         }
-        String prefix = DISCARDED_PREFIX + nextRepairNumber() + "-" + repairTag(reader);
+        String prefix =
+                WalLayout.DISCARDED_PREFIX
+                        + nextRepairNumber()
+                        + "-"
+                        + LostRecordScanner.repairTag(reader);
         WalSegmentScan last = segmentToRebuild();
         if (last != null) {
             copy(last.segment.file, prefix + last.segment.file);
@@ -216,30 +219,10 @@ public final class Repair {
         rewriteIdentity(lastKeptOrdinal, last == null);
     }
 
-    /**
-     * The part of a discarded file's name that identifies this repair: the identity file's sequence
-     * number, which changes only in the repair's last step.
-     */
-    private static String repairTag(RecoveryReader reader) {
-        return "%x-".formatted(reader.identityBlock().sequence());
-    }
-
-    /** The segment number of {@code file} if an unfinished repair renamed it; otherwise null. */
-    static @Nullable Long unfinishedSegmentNumber(String file, RecoveryReader reader) {
-        int at = file.indexOf('-', DISCARDED_PREFIX.length());
-        boolean tagged =
-                file.startsWith(DISCARDED_PREFIX)
-                        && at > 0
-                        && file.startsWith(repairTag(reader), at + 1);
-        return tagged
-                ? WalLayout.segmentNumber(file.substring(at + 1 + repairTag(reader).length()))
-                : null;
-    }
-
     /** The first repair number that no file of an earlier repair uses. */
     private int nextRepairNumber() {
         int number = 1;
-        while (isTaken(DISCARDED_PREFIX + number + "-")) {
+        while (isTaken(WalLayout.DISCARDED_PREFIX + number + "-")) {
             number++;
         }
         return number;

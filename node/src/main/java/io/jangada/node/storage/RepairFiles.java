@@ -251,7 +251,7 @@ final class RepairFiles {
                         offset, type, 0, index, batch.entries.term(index), 0, 0, bytes.size(), 0);
         int unused = WalRecordHeader.write(records, offset, header, storageId, SALT);
         bytes.writeTo(records.position(header.payloadOffset()));
-        records.putInt(WalRecordHeader.crc(records, header.payloadOffset(), bytes.size()));
+        records.putInt(WalLayout.crc(records, header.payloadOffset(), bytes.size()));
         return header.end();
     }
 

@@ -108,7 +108,7 @@ final class SnapshotDraft {
     private void flush() throws IOException {
         buffer.flip();
         write(checksums.size(), buffer);
-        checksums.add(Manifest.crc(buffer));
+        checksums.add(ManifestCodec.crc(buffer));
         bytes += buffer.remaining();
         buffer.clear();
     }
@@ -116,7 +116,9 @@ final class SnapshotDraft {
     /** Stores a received chunk; returns false if it does not match the manifest. */
     boolean put(Manifest expected, int number, Bytes contents) throws IOException {
         ByteBuffer source = contents.buffer();
-        if (number < 0 || number >= expected.chunks() || !expected.matchesChunk(number, source)) {
+        if (number < 0
+                || number >= expected.chunks()
+                || !ManifestCodec.matchesChunk(expected, number, source)) {
             return false;
         }
         write(number, source);
@@ -196,6 +198,6 @@ final class SnapshotDraft {
                         number,
                         chunkBytes,
                         expected.chunkSize(number));
-        return found != null && expected.matchesChunk(number, found);
+        return found != null && ManifestCodec.matchesChunk(expected, number, found);
     }
 }

@@ -114,7 +114,7 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
             throws IOException {
         ByteBuffer framed = ByteBuffer.allocate(contents.remaining() + 4);
         framed.put(contents.duplicate())
-                .putInt(saltedCrc(Manifest.crc(contents), number, storageId));
+                .putInt(saltedCrc(ManifestCodec.crc(contents), number, storageId));
         disk.write(partialFile(), (long) number * stride(chunkBytes), framed.flip());
     }
 
@@ -131,7 +131,7 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
             return null;
         }
         ByteBuffer contents = framed.flip().slice(0, size);
-        int crc = saltedCrc(Manifest.crc(contents), number, storageId);
+        int crc = saltedCrc(ManifestCodec.crc(contents), number, storageId);
         return framed.getInt(size) == crc ? contents : null;
     }
 
@@ -151,7 +151,7 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
         int size = manifest.chunkSize(number);
         ByteBuffer found =
                 readChunk(disk, storageId, dataFile(), number, manifest.chunkBytes(), size);
-        return found != null && manifest.matchesChunk(number, found) ? found : null;
+        return found != null && ManifestCodec.matchesChunk(manifest, number, found) ? found : null;
     }
 
     /** The message for a corrupt chunk, with file and offset. */
@@ -165,7 +165,9 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
      */
     void publish(Disk disk, StorageId storageId, Manifest manifest) throws IOException {
         Bytes encoded =
-                manifest.encode(checkpoint ? Manifest.CHECKPOINT_VERSION : Manifest.VERSION);
+                ManifestCodec.encode(
+                        manifest,
+                        checkpoint ? ManifestCodec.CHECKPOINT_VERSION : ManifestCodec.VERSION);
         int bytes = copyBytes(encoded.size());
         disk.create(temporaryManifestFile(), 2L * bytes);
         for (int copyNumber = 0; copyNumber < 2; copyNumber++) {
@@ -188,7 +190,7 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
         copy.putLong(storageId.clusterId()).putLong(storageId.incarnation());
         copy.putInt(copyNumber).putInt(encoded.size());
         encoded.writeTo(copy);
-        copy.putInt(copy.capacity() - 4, WalRecordHeader.crc(copy, 0, copy.capacity() - 4));
+        copy.putInt(copy.capacity() - 4, WalLayout.crc(copy, 0, copy.capacity() - 4));
         return copy.clear();
     }
 
@@ -254,7 +256,7 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
         }
         copy.clear();
         int length = copy.getInt(20);
-        if (copy.getInt(bytes - 4) != WalRecordHeader.crc(copy, 0, bytes - 4)
+        if (copy.getInt(bytes - 4) != WalLayout.crc(copy, 0, bytes - 4)
                 || copy.getLong(0) != storageId.clusterId()
                 || copy.getLong(8) != storageId.incarnation()
                 || copy.getInt(16) != copyNumber
@@ -263,14 +265,14 @@ record SnapshotFiles(long index, long term, boolean checkpoint) {
             return null;
         }
         Bytes encoded = Bytes.copyOf(copy.slice(COPY_HEADER_BYTES, length));
-        int version = Manifest.version(copy.slice(COPY_HEADER_BYTES, length));
-        if (version > Manifest.CHECKPOINT_VERSION) {
+        int version = ManifestCodec.version(copy.slice(COPY_HEADER_BYTES, length));
+        if (version > ManifestCodec.CHECKPOINT_VERSION) {
             throw new MetadataBlock.NewerFormatException(
-                    manifestFile(), version, Manifest.CHECKPOINT_VERSION);
+                    manifestFile(), version, ManifestCodec.CHECKPOINT_VERSION);
         }
-        Manifest manifest = version == 0 ? null : Manifest.decode(encoded, version);
+        Manifest manifest = version == 0 ? null : ManifestCodec.decode(encoded, version);
         return manifest != null && manifest.index() == index && manifest.term() == term
-                ? new Copy(manifest, version == Manifest.CHECKPOINT_VERSION)
+                ? new Copy(manifest, version == ManifestCodec.CHECKPOINT_VERSION)
                 : null;
     }
 

@@ -75,10 +75,7 @@ final class WalAppender {
             WalCompactor compactor) {}
 
     WalAppender(
-            Collaborators collaborators,
-            Limits limits,
-            RecoveryTailWriter.OpenedWal opened,
-            LongSupplier nanoTime) {
+            Collaborators collaborators, Limits limits, OpenedWal opened, LongSupplier nanoTime) {
         this.disk = collaborators.disk;
         this.latch = collaborators.latch;
         this.listener = collaborators.listener;
@@ -279,9 +276,7 @@ final class WalAppender {
             return false;
         }
         boundaries.beginSegment(
-                next.number,
-                new WalReplayer.ChainPosition(durableOrdinal, chain),
-                segment.usedBytes());
+                next.number, new ChainPosition(durableOrdinal, chain), segment.usedBytes());
         segment = next;
         activeBytes = segment.usedBytes();
         return true;

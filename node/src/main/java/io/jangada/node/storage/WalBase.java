@@ -12,11 +12,6 @@ package io.jangada.node.storage;
  * @param voteSequence the vote file's sequence number at compaction, kept because the MARK records
  *     that held it may be deleted
  */
-record WalBase(
-        long segment,
-        long index,
-        long term,
-        WalReplayer.ChainPosition position,
-        long voteSequence) {
-    static final WalBase NONE = new WalBase(0, 0, 0, new WalReplayer.ChainPosition(0, 0), 0);
+record WalBase(long segment, long index, long term, ChainPosition position, long voteSequence) {
+    static final WalBase NONE = new WalBase(0, 0, 0, new ChainPosition(0, 0), 0);
 }

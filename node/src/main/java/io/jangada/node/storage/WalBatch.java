@@ -59,7 +59,7 @@ final class WalBatch {
         int crc = WalRecordHeader.write(records, at, header, storageId, segment.number);
         records.position(at + WalRecordHeader.BYTES);
         payload.writeTo(records);
-        int payloadCrc = WalRecordHeader.crc(records, at + WalRecordHeader.BYTES, payload.size());
+        int payloadCrc = WalLayout.crc(records, at + WalRecordHeader.BYTES, payload.size());
         records.putInt(payloadCrc);
         padWithZeros(records, at + total);
         chain = WalLayout.chain(crc, payloadCrc);

@@ -32,7 +32,7 @@ final class WalCompactor {
             Disk disk,
             FailStopLatch latch,
             Journal.Listener listener,
-            RecoveryTailWriter.OpenedWal opened,
+            OpenedWal opened,
             VoteFile votes) {
         this.disk = disk;
         this.latch = latch;

@@ -282,7 +282,7 @@ final class WalFetcher {
             return new ParseStop(
                     StopReason.END_OF_BUFFER, header.offset(), Math.max(total, READ_BYTES));
         }
-        if (WalRecordHeader.crc(chunk, at, header.length()) != chunk.getInt(at + header.length())) {
+        if (WalLayout.crc(chunk, at, header.length()) != chunk.getInt(at + header.length())) {
             return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
         }
         Bytes bytes = Bytes.copyOf(chunk.slice(at, header.length()));

@@ -2,6 +2,9 @@ package io.jangada.node.storage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
 /** Constants and helpers of the segment file format: alignment, file names and checksum mixing. */
 final class WalLayout {
     /**
@@ -14,6 +17,8 @@ final class WalLayout {
     static final int SECTOR = 512;
 
     static final int VERSION = 1;
+
+    static final String DISCARDED_PREFIX = "cut-";
 
     private static final String PREFIX = "segment-";
 
@@ -53,5 +58,12 @@ final class WalLayout {
         long bits = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
         bits = (bits ^ (bits >>> 33)) * 0xc4ceb9fe1a85ec53L;
         return (int) (bits ^ (bits >>> 32));
+    }
+
+    /** CRC32C of {@code length} bytes at {@code at}. */
+    static int crc(ByteBuffer bytes, int at, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.slice(at, length));
+        return (int) crc.getValue();
     }
 }

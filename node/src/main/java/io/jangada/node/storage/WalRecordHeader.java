@@ -3,7 +3,6 @@ package io.jangada.node.storage;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The 64-byte header that precedes the payload of each log record.
@@ -116,14 +115,7 @@ record WalRecordHeader(
 
     private static int saltedCrc(
             ByteBuffer bytes, int at, int offset, StorageId storageId, long segmentNumber) {
-        int crc = crc(bytes, at, CHECKSUM_OFFSET);
+        int crc = WalLayout.crc(bytes, at, CHECKSUM_OFFSET);
         return WalLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, offset);
-    }
-
-    /** CRC32C of {@code length} bytes at {@code at}. */
-    static int crc(ByteBuffer bytes, int at, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(at, length));
-        return (int) crc.getValue();
     }
 }

@@ -29,7 +29,7 @@ record WalRecordIdentifier(
         target.putInt(at + 16, header.offset());
         target.putInt(at + 20, (int) header.ordinal());
         target.putInt(at + 24, header.type().code() << 24 | header.length());
-        int crc = WalRecordHeader.crc(target, at, CHECKSUM_OFFSET);
+        int crc = WalLayout.crc(target, at, CHECKSUM_OFFSET);
         target.putInt(
                 at + CHECKSUM_OFFSET,
                 WalLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, slot));
@@ -49,7 +49,7 @@ record WalRecordIdentifier(
             StorageId storageId,
             long segmentNumber,
             long near) {
-        int crc = WalRecordHeader.crc(source, at, CHECKSUM_OFFSET);
+        int crc = WalLayout.crc(source, at, CHECKSUM_OFFSET);
         if (source.getInt(at + CHECKSUM_OFFSET)
                 != WalLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, slot)) {
             return null;

@@ -99,9 +99,6 @@ final class WalReplayer {
         this.voteSequence = begin.voteSequence();
     }
 
-    /** A position in the log: a record's ordinal and the chained checksum up to that record. */
-    record ChainPosition(long ordinal, int chain) {}
-
     /**
      * A record that recovery keeps.
      *

@@ -48,8 +48,7 @@ final class WalRunReader {
         }
         int at = window.seek(header.payloadOffset(), header.length() + 4);
         ByteBuffer bytes = window.bytes();
-        return WalRecordHeader.crc(bytes, at, header.length())
-                == bytes.getInt(at + header.length());
+        return WalLayout.crc(bytes, at, header.length()) == bytes.getInt(at + header.length());
     }
 
     /** Copies a payload. Call it directly after {@link #hasIntactPayload} has returned true. */

@@ -37,11 +37,7 @@ final class WalScrubber {
     /** A pass ends at the entry that was the last one when it began. */
     private long lastIndex;
 
-    WalScrubber(
-            Disk disk,
-            RecoveryTailWriter.OpenedWal opened,
-            Journal.Listener listener,
-            LongSupplier nanoTime) {
+    WalScrubber(Disk disk, OpenedWal opened, Journal.Listener listener, LongSupplier nanoTime) {
         this.disk = disk;
         this.storageId = opened.storageId();
         this.entryIndex = opened.entryIndex();

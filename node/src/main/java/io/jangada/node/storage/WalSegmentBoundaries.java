@@ -34,7 +34,7 @@ final class WalSegmentBoundaries {
     /** The boundary between segment {@code number} and the one before it. */
     private static final class Boundary {
         final long number;
-        final WalReplayer.ChainPosition position;
+        final ChainPosition position;
         final long index;
         final long term;
 
@@ -47,7 +47,7 @@ final class WalSegmentBoundaries {
         /** Disk bytes used by the segment; 0 while it is the active one. */
         long bytes;
 
-        Boundary(long number, WalReplayer.ChainPosition position, long index, long term) {
+        Boundary(long number, ChainPosition position, long index, long term) {
             this.number = number;
             this.position = position;
             this.index = index;
@@ -62,8 +62,7 @@ final class WalSegmentBoundaries {
      *
      * @param bytesBefore disk bytes used by the previous segment
      */
-    synchronized void beginSegment(
-            long number, WalReplayer.ChainPosition position, long bytesBefore) {
+    synchronized void beginSegment(long number, ChainPosition position, long bytesBefore) {
         if (!boundaries.isEmpty()) {
             Boundary before = boundaries.getLast();
             before.bytes = bytesBefore;

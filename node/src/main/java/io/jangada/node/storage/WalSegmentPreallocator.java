@@ -48,7 +48,7 @@ final class WalSegmentPreallocator {
             Journal.Listener listener,
             Limits limits,
             LongSupplier nanoTime,
-            RecoveryTailWriter.OpenedWal opened) {
+            OpenedWal opened) {
         this.disk = disk;
         this.storageId = opened.storageId();
         this.latch = latch;

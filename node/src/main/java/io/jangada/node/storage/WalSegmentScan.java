@@ -195,7 +195,7 @@ final class WalSegmentScan {
         if (padding < total) {
             warn(header.payloadOffset() + padding, "non-zero padding after a record");
         }
-        boolean intact = WalRecordHeader.crc(bytes, at, length) == crc;
+        boolean intact = WalLayout.crc(bytes, at, length) == crc;
         return new ScannedRecord(header, intact, crc, length < 4 ? 0 : bytes.getInt(at));
     }
 
@@ -314,7 +314,7 @@ final class WalSegmentScan {
     Bytes payload(WalRecordHeader header) throws IOException {
         int at = window.seek(header.payloadOffset(), header.length() + 4);
         ByteBuffer bytes = window.bytes();
-        if (WalRecordHeader.crc(bytes, at, header.length()) != bytes.getInt(at + header.length())) {
+        if (WalLayout.crc(bytes, at, header.length()) != bytes.getInt(at + header.length())) {
             throw new IOException(
                     segment.file
                             + " at offset "

@@ -80,7 +80,7 @@ final class CheckpointFilesTest {
                 .isTrue();
         assertThat(pieces).containsExactly(OWN_STATE);
         assertThat(inspection.findings()).isEmpty();
-        assertThat(Manifest.decode(found.encode(Manifest.CHECKPOINT_VERSION)))
+        assertThat(Manifest.decode(ManifestCodec.encode(found, ManifestCodec.CHECKPOINT_VERSION)))
                 .as("from a peer")
                 .isNull();
     }

@@ -468,7 +468,7 @@ final class DiskRulesTest {
             ByteBuffer bytes = ByteBuffer.wrap(disk.bytes(file));
             int newest = file.equals("identity") ? 3 : 1;
             bytes.putShort(4, (short) (newest + 1));
-            bytes.putInt(4092, WalRecordHeader.crc(bytes, 0, 4092));
+            bytes.putInt(4092, WalLayout.crc(bytes, 0, 4092));
             assertThat(refusalReason(disk))
                     .startsWith(
                             file + ": format %d is newer than %d,".formatted(newest + 1, newest))
@@ -513,8 +513,7 @@ final class DiskRulesTest {
                     ByteBuffer.wrap(disk.bytes(file))
                             .slice(place * MetadataBlock.BYTES, MetadataBlock.BYTES);
             change.accept(copy);
-            copy.putInt(
-                    MetadataBlock.BYTES - 4, WalRecordHeader.crc(copy, 0, MetadataBlock.BYTES - 4));
+            copy.putInt(MetadataBlock.BYTES - 4, WalLayout.crc(copy, 0, MetadataBlock.BYTES - 4));
         }
     }
 }

@@ -25,8 +25,9 @@ final class StorageDesignPageTest {
         int _ = WalRecordHeader.write(logRecord, 0, header, new StorageId(1, 1, 0), 1);
         ByteBuffer manifest =
                 ByteBuffer.wrap(
-                        new Manifest(1, 1, Bytes.EMPTY, 0, 1, List.of())
-                                .encode(Manifest.CHECKPOINT_VERSION)
+                        ManifestCodec.encode(
+                                        new Manifest(1, 1, Bytes.EMPTY, 0, 1, List.of()),
+                                        ManifestCodec.CHECKPOINT_VERSION)
                                 .toArray());
 
         assertThat(MetadataBlock.Kind.values()).hasSize(4);
