@@ -5,6 +5,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.PeerProtocol;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -8,6 +8,17 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.connection.ConnectionGroup;
+import io.jangada.transport.internal.connection.OutboundConnection;
+import io.jangada.transport.internal.connection.PeerCounters;
+import io.jangada.transport.internal.connection.PeerService;
+import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,13 @@ import io.grpc.stub.ClientCalls;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
+import io.jangada.transport.internal.codec.PeerMessages;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.HostResolver;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.jspecify.annotations.Nullable;
 

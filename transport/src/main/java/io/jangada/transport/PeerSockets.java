@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
+import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.jspecify.annotations.Nullable;
 

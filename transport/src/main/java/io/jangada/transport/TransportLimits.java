@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.raft.Check;
+import io.jangada.transport.internal.codec.PeerProtocol;
 
 import java.time.Duration;
 

@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 

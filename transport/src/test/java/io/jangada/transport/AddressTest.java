@@ -2,6 +2,8 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.internal.socket.HostResolver;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -7,6 +7,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.junit.jupiter.api.Test;
 

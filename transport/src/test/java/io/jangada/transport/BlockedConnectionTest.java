@@ -3,6 +3,7 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
+import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

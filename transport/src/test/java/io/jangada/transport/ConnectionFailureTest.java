@@ -3,6 +3,8 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Message;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.connection.OutboundConnection;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,6 +9,13 @@ import io.jangada.node.Frame;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.FrameReader;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -9,6 +9,10 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.EncodedFrame;
+import io.jangada.transport.internal.connection.OutboundConnection;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,6 +2,9 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.handshake.HelloExchange;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;

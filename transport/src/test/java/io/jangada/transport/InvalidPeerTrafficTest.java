@@ -15,6 +15,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.FrameReaderTest;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.socket.GrpcLogThrottle;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

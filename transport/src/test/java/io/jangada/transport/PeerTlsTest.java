@@ -15,6 +15,14 @@ import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.connection.OutboundConnection;
+import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
+import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,9 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +41,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A transport for tests that collects received frames and keeps incarnations in memory. */
-final class TestTransport implements Transport.Receiver, Incarnations, AutoCloseable {
+public final class TestTransport implements Transport.Receiver, Incarnations, AutoCloseable {
     /** The ports handed out so far, so that none is handed out twice before it is bound. */
     private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
 
     private static final AtomicLong BOOT_IDS = new AtomicLong();
 
-    static final long CLUSTER = 0xc1;
-    static final String INITIAL = "a=1,b=2";
+    public static final long CLUSTER = 0xc1;
+    public static final String INITIAL = "a=1,b=2";
 
-    static final TransportLimits LIMITS =
+    public static final TransportLimits LIMITS =
             new TransportLimits(
                     1 << 20,
                     64 << 10,
@@ -61,30 +64,30 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
                     Duration.ofSeconds(2),
                     40);
 
-    static final RateLimitedLog WARNINGS = new RateLimitedLog(System.getLogger("test"));
+    public static final RateLimitedLog WARNINGS = new RateLimitedLog(System.getLogger("test"));
 
-    record Received(ServerId from, Frame frame) {}
+    public record Received(ServerId from, Frame frame) {}
 
-    final TransportSettings settings;
+    public final TransportSettings settings;
     final GrpcTransport transport;
-    final BlockingQueue<Received> inbox = new LinkedBlockingQueue<>();
+    public final BlockingQueue<Received> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<ServerId> lost = new LinkedBlockingQueue<>();
-    final BlockingQueue<ServerId> removed = new LinkedBlockingQueue<>();
-    final Map<ServerId, Long> incarnations = new ConcurrentHashMap<>();
+    public final BlockingQueue<ServerId> removed = new LinkedBlockingQueue<>();
+    public final Map<ServerId, Long> incarnations = new ConcurrentHashMap<>();
     final AtomicBoolean full = new AtomicBoolean();
     final AtomicInteger deliveries = new AtomicInteger();
 
     /** The election timeout that this member advertises. */
     volatile long electionTimeoutMillis;
 
-    volatile VersionSupport versions = VersionSupport.DEFAULT;
-    volatile int clusterVersion = ClusterVersion.INITIAL;
+    public volatile VersionSupport versions = VersionSupport.DEFAULT;
+    public volatile int clusterVersion = ClusterVersion.INITIAL;
     final Set<ServerId> removedIds = ConcurrentHashMap.newKeySet();
-    final BlockingQueue<VersionSupport> advertised = new LinkedBlockingQueue<>();
-    final BlockingQueue<String> unsupported = new LinkedBlockingQueue<>();
+    public final BlockingQueue<VersionSupport> advertised = new LinkedBlockingQueue<>();
+    public final BlockingQueue<String> unsupported = new LinkedBlockingQueue<>();
     final BlockingQueue<String> storageFailures = new LinkedBlockingQueue<>();
 
-    TestTransport(TransportSettings settings) {
+    public TestTransport(TransportSettings settings) {
         this(settings, null);
     }
 
@@ -93,29 +96,30 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
         this.transport = new GrpcTransport(settings, this, bootGuard);
     }
 
-    static HelloExchange newHelloExchange(TransportSettings settings, Incarnations incarnations) {
+    public static HelloExchange newHelloExchange(
+            TransportSettings settings, Incarnations incarnations) {
         return new HelloExchange(
                 settings, new PeerDirectory(settings, WARNINGS, System::nanoTime), incarnations);
     }
 
     /** Records a new boot of the member in {@code directory}. */
-    static BootGuard boot(TransportSettings settings, Path directory) throws IOException {
+    public static BootGuard boot(TransportSettings settings, Path directory) throws IOException {
         Identity identity =
                 Identity.expected(CLUSTER, settings.self(), settings.incarnation(), INITIAL);
         return BootGuard.open(
                 FileDisk.open(directory), identity, BOOT_IDS::incrementAndGet, () -> 0);
     }
 
-    TestTransport start() {
+    public TestTransport start() {
         transport.start(this);
         return this;
     }
 
-    static ServerId id(long value) {
+    public static ServerId id(long value) {
         return new ServerId(value);
     }
 
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         while (true) {
             try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 int port = socket.getLocalPort();
@@ -126,23 +130,23 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
         }
     }
 
-    static Address loopback(int port) {
+    public static Address loopback(int port) {
         return Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 
     /** Returns settings for the member {@code self} with one peer. */
-    static TransportSettings settings(long self, int port, long peer, int peerPort) {
+    public static TransportSettings settings(long self, int port, long peer, int peerPort) {
         TreeMap<ServerId, List<Address>> peers = new TreeMap<>();
         peers.put(id(peer), List.of(loopback(peerPort)));
         return new TransportSettings(
                 id(self), List.of(loopback(port)), peers, CLUSTER, 0x10 + self, INITIAL, LIMITS);
     }
 
-    static Frame heartbeat(long round) {
+    public static Frame heartbeat(long round) {
         return new Frame(1, new Message.Heartbeat(3, 2, 1, round), List.of());
     }
 
-    static Frame append(long index, int bytes) {
+    public static Frame append(long index, int bytes) {
         Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.owned(new byte[bytes]));
         Entries entries = Entries.of(index, 3, Sizes.of(bytes));
         return new Frame(
@@ -156,12 +160,12 @@ final class TestTransport implements Transport.Receiver, Incarnations, AutoClose
     }
 
     /** A Forward with {@code count} empty commands. */
-    static Frame noOps(int count) {
+    public static Frame noOps(int count) {
         Message forward = new Message.Forward(1, Sizes.of(new int[count]));
         return new Frame(1, forward, Collections.nCopies(count, Payload.NO_OP));
     }
 
-    Received next() throws InterruptedException {
+    public Received next() throws InterruptedException {
         return required(inbox.poll(20, TimeUnit.SECONDS));
     }
 

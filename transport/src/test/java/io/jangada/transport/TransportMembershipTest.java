@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.handshake.PeerDirectory;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,5 +1,9 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.StorageId;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

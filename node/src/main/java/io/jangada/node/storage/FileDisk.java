@@ -1,5 +1,8 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DirectReader;
+import io.jangada.node.internal.disk.UninterruptibleFile;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.File;

@@ -1,5 +1,19 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.recovery.LostRecordScanner;
+import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.recovery.RecoverySource;
+import io.jangada.node.internal.recovery.WalCommandScanner;
+import io.jangada.node.internal.recovery.WalReplayer;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -162,7 +176,7 @@ public record Inspection(
         for (String file : files) {
             if (Recovery.isStorageFile(file)) {
                 bytes += disk.size(file);
-                segments += WalLayout.segmentNumber(file) == null ? 0 : 1;
+                segments += FileLayout.segmentNumber(file) == null ? 0 : 1;
             }
         }
         LostRecordScanner lostRecords = null;

@@ -1,5 +1,16 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.FailStopLatch;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.wal.OpenedWal;
+import io.jangada.node.internal.wal.SuspectEntries;
+import io.jangada.node.internal.wal.VoteFile;
+import io.jangada.node.internal.wal.WalAppender;
+import io.jangada.node.internal.wal.WalCompactor;
+import io.jangada.node.internal.wal.WalEntryCache;
+import io.jangada.node.internal.wal.WalFetcher;
+import io.jangada.node.internal.wal.WalScrubber;
+import io.jangada.node.internal.wal.WalSegmentPreallocator;
 import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;

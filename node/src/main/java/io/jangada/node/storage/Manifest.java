@@ -1,5 +1,6 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 

@@ -1,5 +1,7 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.UninterruptibleFile;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

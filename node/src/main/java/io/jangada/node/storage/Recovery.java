@@ -1,5 +1,19 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.recovery.ReadResult;
+import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.internal.wal.ForcedClusterRecord;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.RepairFiles;
+import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.raft.HardState;
 
 import org.jspecify.annotations.Nullable;
@@ -217,7 +231,7 @@ public final class Recovery {
                 || file.equals(VoteFile.FILE)
                 || SnapshotFiles.isSnapshotFile(file)
                 || RepairFiles.isRepairFile(file)
-                || WalLayout.segmentNumber(file) != null;
+                || FileLayout.segmentNumber(file) != null;
     }
 
     /** Initializes a new directory, or continues an interrupted initialization. */

@@ -1,5 +1,30 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.recovery.ReadResult;
+import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.recovery.RecoverySegmentReader;
+import io.jangada.node.internal.recovery.RecoverySource;
+import io.jangada.node.internal.recovery.RecoveryTailWriter;
+import io.jangada.node.internal.recovery.WalReplayer;
+import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.snapshotfile.SnapshotInventory;
+import io.jangada.node.internal.wal.ChainPosition;
+import io.jangada.node.internal.wal.ForcedClusterRecord;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.OpenedWal;
+import io.jangada.node.internal.wal.RepairFiles;
+import io.jangada.node.internal.wal.VoteFile;
+import io.jangada.node.internal.wal.WalEntryIndex;
+import io.jangada.node.internal.wal.WalRecordType;
+import io.jangada.node.internal.wal.WalSegment;
+import io.jangada.node.internal.wal.WalSegmentBoundaries;
+import io.jangada.node.internal.wal.WalSegmentPreallocator;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -317,7 +342,7 @@ final class RecoveryWriter {
         return new TailSplit(
                 all.subList(proven, all.size()),
                 new ChainPosition(end.ordinal(), end.chain()),
-                WalLayout.align(live, WalLayout.BLOCK));
+                FileLayout.align(live, FileLayout.BLOCK));
     }
 
     private List<RecoveryTailWriter.TailRecord> tailRecords(

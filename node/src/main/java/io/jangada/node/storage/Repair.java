@@ -1,5 +1,19 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.recovery.LostRecordScanner;
+import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.VoteFile;
+import io.jangada.node.internal.wal.WalBase;
+import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -187,7 +201,7 @@ public final class Repair {
         WalSegmentScan last = segmentToRebuild();
         List<String> discardedSegments = new ArrayList<>();
         for (String file : files) {
-            Long number = WalLayout.segmentNumber(file);
+            Long number = FileLayout.segmentNumber(file);
             if (number != null && (last == null || number > last.segment.number)) {
                 discardedSegments.add(file);
             }
@@ -201,7 +215,7 @@ public final class Repair {
             BootFile.liftRestrictions(disk, reader.identity().content().identity());
         }
         String prefix =
-                WalLayout.DISCARDED_PREFIX
+                FileLayout.DISCARDED_PREFIX
                         + nextRepairNumber()
                         + "-"
                         + LostRecordScanner.repairTag(reader);
@@ -222,7 +236,7 @@ public final class Repair {
     /** The first repair number that no file of an earlier repair uses. */
     private int nextRepairNumber() {
         int number = 1;
-        while (isTaken(WalLayout.DISCARDED_PREFIX + number + "-")) {
+        while (isTaken(FileLayout.DISCARDED_PREFIX + number + "-")) {
             number++;
         }
         return number;

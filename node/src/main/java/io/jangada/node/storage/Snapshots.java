@@ -1,5 +1,10 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.FailStopLatch;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.snapshotfile.SnapshotDraft;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.internal.snapshotfile.SnapshotInventory;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

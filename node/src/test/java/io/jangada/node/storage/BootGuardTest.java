@@ -11,6 +11,8 @@ import io.jangada.node.boot.ReadmissionPlan;
 import io.jangada.node.boot.Readmissions;
 import io.jangada.node.boot.Ruling;
 import io.jangada.node.boot.Ruling.Cause;
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

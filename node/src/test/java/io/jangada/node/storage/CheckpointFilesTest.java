@@ -11,6 +11,7 @@ import static io.jangada.node.storage.SnapshotsTest.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,15 @@ package io.jangada.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.wal.RepairFiles;
+import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordIdentifier;
+import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.JournalHarness.Model;
 import io.jangada.node.storage.JournalHarness.ModelEntry;
 import io.jangada.raft.Bytes;
@@ -53,7 +62,7 @@ final class DamagedLogTest {
     private Location locate(long index) {
         try {
             for (String file : disk.list().reversed()) {
-                Long number = WalLayout.segmentNumber(file);
+                Long number = FileLayout.segmentNumber(file);
                 if (number == null) {
                     continue;
                 }
@@ -286,7 +295,7 @@ final class DamagedLogTest {
     void readsSegmentsWithCorruptHeaders() {
         List<ModelEntry> log = write(1, 1, 1, 1, 1, 1, 1);
         disk.list().stream()
-                .filter(file -> WalLayout.segmentNumber(file) != null)
+                .filter(file -> FileLayout.segmentNumber(file) != null)
                 .forEach(file -> disk.bytes(file)[9] ^= 1);
 
         assertThat(restart().read()).isEqualTo(log);
@@ -300,10 +309,10 @@ final class DamagedLogTest {
         write(1);
         String unused =
                 disk.list().stream()
-                        .filter(file -> WalLayout.segmentNumber(file) != null)
+                        .filter(file -> FileLayout.segmentNumber(file) != null)
                         .toList()
                         .getLast();
-        disk.truncateOnDisk(unused, 3 * WalLayout.BLOCK + 100);
+        disk.truncateOnDisk(unused, 3 * FileLayout.BLOCK + 100);
         disk.bytes(unused)[9] ^= 1;
         disk.close();
 

@@ -3,6 +3,8 @@ package io.jangada.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
 
@@ -468,7 +470,7 @@ final class DiskRulesTest {
             ByteBuffer bytes = ByteBuffer.wrap(disk.bytes(file));
             int newest = file.equals("identity") ? 3 : 1;
             bytes.putShort(4, (short) (newest + 1));
-            bytes.putInt(4092, WalLayout.crc(bytes, 0, 4092));
+            bytes.putInt(4092, FileLayout.crc(bytes, 0, 4092));
             assertThat(refusalReason(disk))
                     .startsWith(
                             file + ": format %d is newer than %d,".formatted(newest + 1, newest))
@@ -513,7 +515,7 @@ final class DiskRulesTest {
                     ByteBuffer.wrap(disk.bytes(file))
                             .slice(place * MetadataBlock.BYTES, MetadataBlock.BYTES);
             change.accept(copy);
-            copy.putInt(MetadataBlock.BYTES - 4, WalLayout.crc(copy, 0, MetadataBlock.BYTES - 4));
+            copy.putInt(MetadataBlock.BYTES - 4, FileLayout.crc(copy, 0, MetadataBlock.BYTES - 4));
         }
     }
 }

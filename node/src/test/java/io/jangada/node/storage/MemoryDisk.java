@@ -1,5 +1,11 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.VoteFile;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

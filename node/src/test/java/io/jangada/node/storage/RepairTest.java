@@ -7,6 +7,14 @@ import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.wal.VoteFile;
+import io.jangada.node.internal.wal.WalSegment;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,7 +164,7 @@ final class RepairTest {
     /** Corrupts the payload of the entry with this index. */
     static void corruptEntry(MemoryDisk disk, long index) {
         for (String file : disk.list()) {
-            Long number = WalLayout.segmentNumber(file);
+            Long number = FileLayout.segmentNumber(file);
             if (number == null) {
                 continue;
             }
@@ -279,7 +287,9 @@ final class RepairTest {
     void overwrittenSegmentKeepsEarlierSegments() throws IOException {
         MemoryDisk disk = directory(false);
         List<String> segments =
-                disk.list().stream().filter(file -> WalLayout.segmentNumber(file) != null).toList();
+                disk.list().stream()
+                        .filter(file -> FileLayout.segmentNumber(file) != null)
+                        .toList();
         assertThat(segments).hasSizeGreaterThan(2);
         MemoryDisk before = disk.copy();
         for (String file : segments.subList(1, segments.size())) {
@@ -297,7 +307,9 @@ final class RepairTest {
     void unreadableRecordsMayHideConfiguration(String what) throws IOException {
         MemoryDisk disk = InspectionTest.grown();
         List<String> segments =
-                disk.list().stream().filter(file -> WalLayout.segmentNumber(file) != null).toList();
+                disk.list().stream()
+                        .filter(file -> FileLayout.segmentNumber(file) != null)
+                        .toList();
         String second = segments.get(1);
         long first = lastIndexIn(disk, segments.getFirst());
         assertThat(first).isLessThan(InspectionTest.GROWN);
@@ -326,7 +338,7 @@ final class RepairTest {
                         JournalHarness.IDENTITY.incarnation(),
                         0);
         try {
-            Long number = WalLayout.segmentNumber(file);
+            Long number = FileLayout.segmentNumber(file);
             WalSegment segment =
                     WalSegmentScan.readHeader(disk, number == null ? 0 : number, origin);
             WalSegmentScan scan = WalSegmentScan.read(disk, segment, origin, 1);
@@ -382,7 +394,7 @@ final class RepairTest {
                         JournalHarness.IDENTITY.incarnation(),
                         0);
         try {
-            Long number = WalLayout.segmentNumber(file);
+            Long number = FileLayout.segmentNumber(file);
             WalSegment segment =
                     WalSegmentScan.readHeader(disk, number == null ? 0 : number, origin);
             return WalSegmentScan.read(disk, segment, origin, 1).records.stream()

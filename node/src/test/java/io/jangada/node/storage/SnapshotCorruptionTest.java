@@ -13,6 +13,7 @@ import static io.jangada.node.storage.SnapshotsTest.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.storage.Snapshots.Outcome;
 
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,10 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.recovery.RecoverySource;
+import io.jangada.node.internal.snapshotfile.SnapshotDraft;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;

@@ -2,6 +2,12 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.snapshotfile.ManifestCodec;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,11 @@ package io.jangada.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.wal.WalEntryIndex;
+import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordType;
+
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +34,7 @@ final class WalCompactionTest {
     private static List<String> segments(MemoryDisk disk) {
         return new ArrayList<>(
                 disk.list().stream()
-                        .filter(file -> WalLayout.segmentNumber(file) != null)
+                        .filter(file -> FileLayout.segmentNumber(file) != null)
                         .toList());
     }
 

@@ -2,6 +2,9 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
 
@@ -91,8 +94,8 @@ final class WalCompatibilityTest {
     void reportsFlippedByteInRecordAndNamesFile(String version) throws IOException {
         unpack("/journal-" + version + ".zip");
         Path orderly = directory.resolve("orderly");
-        int payload = 2 * WalLayout.BLOCK + WalRecordHeader.BYTES + 1; // of the first record
-        List<String> segments = List.of(WalLayout.segmentFile(2), WalLayout.segmentFile(3));
+        int payload = 2 * FileLayout.BLOCK + WalRecordHeader.BYTES + 1; // of the first record
+        List<String> segments = List.of(FileLayout.segmentFile(2), FileLayout.segmentFile(3));
         for (String segment : segments) {
             byte[] bytes = Files.readAllBytes(orderly.resolve(segment));
             bytes[payload] ^= 1;

@@ -2,6 +2,7 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -20,7 +21,7 @@ class WalConfigurationEntriesTest {
     private static final String SEGMENT = "segment-0000000000000001";
 
     /** The offset of the second batch after the initial MARK record. */
-    private static final int LAST = 8192 + 2 * WalLayout.BLOCK;
+    private static final int LAST = 8192 + 2 * FileLayout.BLOCK;
 
     private static final Members ONE = members(ids(1), ids());
     private static final Members THREE = members(ids(1, 2, 3), ids());

@@ -2,6 +2,17 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.wal.WalAppender;
+import io.jangada.node.internal.wal.WalBase;
+import io.jangada.node.internal.wal.WalBatch;
+import io.jangada.node.internal.wal.WalEntryIndex;
+import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordIdentifier;
+import io.jangada.node.internal.wal.WalRecordType;
+import io.jangada.node.internal.wal.WalSegment;
+import io.jangada.node.internal.wal.WalSegmentBoundaries;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.DisplayName;
@@ -28,7 +39,7 @@ final class WalRecordRulesTest {
     }
 
     private static int batch(int number) {
-        return FIRST + number * WalLayout.BLOCK;
+        return FIRST + number * FileLayout.BLOCK;
     }
 
     private static ByteBuffer bytes(MemoryDisk disk) {
@@ -72,7 +83,7 @@ final class WalRecordRulesTest {
         JournalHarness harness = JournalHarness.start(other, false).drain();
         harness.append(1, 1, 1, 101).drain().append(2, 2, 1, 600).drain();
         System.arraycopy(
-                other.bytes(SEGMENT), batch(2), disk.bytes(SEGMENT), batch(2), WalLayout.BLOCK);
+                other.bytes(SEGMENT), batch(2), disk.bytes(SEGMENT), batch(2), FileLayout.BLOCK);
         assertThat(refusalReason(disk, false))
                 .startsWith(SEGMENT + " at offset 16384: record 3, COMMAND");
     }
@@ -81,7 +92,7 @@ final class WalRecordRulesTest {
     @DisplayName("R2: the identifier preserves the index, term and size of a lost record")
     void identifierDescribesLostEntry() {
         MemoryDisk disk = twoBatches(false);
-        byte[] garbage = new byte[WalLayout.BLOCK];
+        byte[] garbage = new byte[FileLayout.BLOCK];
         java.util.Arrays.fill(garbage, (byte) 0x5a);
         bytes(disk).put(batch(2), garbage);
         Opening.Recovered found = JournalHarness.recover(disk, false);
@@ -152,7 +163,7 @@ final class WalRecordRulesTest {
     @DisplayName("R3: zeros before a valid record are corruption, and nothing is truncated")
     void corruptionBeforeValidRecordIsNotTornTail() {
         MemoryDisk disk = twoBatches(false);
-        bytes(disk).put(batch(1), new byte[WalLayout.BLOCK]);
+        bytes(disk).put(batch(1), new byte[FileLayout.BLOCK]);
         assertThat(refusalReason(disk.copy(), true))
                 .startsWith(SEGMENT + " at offset 12288: record 2");
         Opening.Recovered withPeers = JournalHarness.recover(disk, false);
@@ -172,7 +183,7 @@ final class WalRecordRulesTest {
 
     private static int lastIdentifier(MemoryDisk disk) {
         int last = 0;
-        for (int slot = WalLayout.BLOCK; slot < FIRST; slot += WalRecordIdentifier.BYTES) {
+        for (int slot = FileLayout.BLOCK; slot < FIRST; slot += WalRecordIdentifier.BYTES) {
             last = bytes(disk).getLong(slot) != 0 ? slot : last;
         }
         return last;
@@ -268,7 +279,7 @@ final class WalRecordRulesTest {
             disk.close();
             String last =
                     disk.list().stream()
-                            .filter(file -> WalLayout.segmentNumber(file) != null)
+                            .filter(file -> FileLayout.segmentNumber(file) != null)
                             .filter(file -> disk.bytes(file)[batch(1)] != 0)
                             .reduce((_, later) -> later)
                             .orElseThrow();
@@ -322,7 +333,7 @@ final class WalRecordRulesTest {
             if (!access.kind().equals("write") || !access.file().startsWith("segment-")) {
                 continue;
             }
-            int unit = access.from() < FIRST ? WalLayout.SECTOR : WalLayout.BLOCK;
+            int unit = access.from() < FIRST ? FileLayout.SECTOR : FileLayout.BLOCK;
             assertThat(access.from() % unit).isZero();
             assertThat(access.to() % unit).isZero();
             assertThat(earlier).noneMatch(access::overlaps);
@@ -380,14 +391,14 @@ final class WalRecordRulesTest {
 
         for (boolean alone : new boolean[] {true, false}) {
             MemoryDisk both = twoBatches(alone);
-            both.makeUnreadable(SEGMENT, WalLayout.BLOCK, 1);
+            both.makeUnreadable(SEGMENT, FileLayout.BLOCK, 1);
             both.makeUnreadable(SEGMENT, batch(2) + 100, 1);
             assertThat(refusalReason(both, alone)).contains("the end of the log is unknown");
             assertThat(both.list()).contains(SEGMENT);
         }
 
         MemoryDisk beside = twoBatches(false);
-        beside.makeUnreadable(SEGMENT, WalLayout.BLOCK, 1);
+        beside.makeUnreadable(SEGMENT, FileLayout.BLOCK, 1);
         beside.makeUnreadable("vote", 17, 1);
         beside.makeUnreadable("identity", 4096, 1);
         Opening.Recovered whole = JournalHarness.recover(beside, false);
@@ -406,7 +417,8 @@ final class WalRecordRulesTest {
     @DisplayName("R14: a segment of which only the header can be read is not deleted")
     void unreadableSegmentIsNotTreatedAsBlank() {
         MemoryDisk disk = twoBatches(true);
-        disk.makeUnreadable(SEGMENT, WalLayout.BLOCK, disk.bytes(SEGMENT).length - WalLayout.BLOCK);
+        disk.makeUnreadable(
+                SEGMENT, FileLayout.BLOCK, disk.bytes(SEGMENT).length - FileLayout.BLOCK);
         assertThat(refusalReason(disk, true)).startsWith(SEGMENT);
         assertThat(disk.list()).contains(SEGMENT);
     }

@@ -1,0 +1,79 @@
+package io.jangada.node.internal.disk;
+
+import io.jangada.node.storage.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * A small file that holds two copies of one {@link MetadataBlock}. Each copy is written and fsynced
+ * before the other is touched, so one is always intact.
+ *
+ * @param best the valid copy with the higher sequence number, or null if neither is valid
+ * @param hasCorruptCopy whether a copy is invalid, after a torn write or a disk fault
+ */
+public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy) {
+    public static final int BYTES = 2 * MetadataBlock.BYTES;
+
+    public static DualCopyFile read(Disk disk, String file, MetadataBlock.Kind kind)
+            throws MetadataBlock.NewerFormatException {
+        MetadataBlock first = MetadataBlock.read(disk, file, kind, 0);
+        MetadataBlock second = MetadataBlock.read(disk, file, kind, 1);
+        if (first == null || second == null) {
+            return new DualCopyFile(first == null ? second : first, true);
+        }
+        return new DualCopyFile(first.sequence() >= second.sequence() ? first : second, false);
+    }
+
+    /** The contents that both copies share. */
+    public record Contents(
+            MetadataBlock.Kind kind,
+            int version,
+            StorageId storageId,
+            long sequence,
+            ByteBuffer body) {
+        public MetadataBlock block(int copy) {
+            return new MetadataBlock(
+                    kind,
+                    version,
+                    copy,
+                    storageId.clusterId(),
+                    storageId.incarnation(),
+                    sequence,
+                    body);
+        }
+    }
+
+    /** Creates the file under a temporary name, renames it, and fsyncs the directory. */
+    public static void create(Disk disk, String file, Contents contents) throws IOException {
+        String temporary = file + ".tmp";
+        disk.create(temporary, BYTES);
+        for (int copy = 0; copy < 2; copy++) {
+            disk.write(temporary, (long) copy * MetadataBlock.BYTES, contents.block(copy).encode());
+        }
+        disk.force(temporary);
+        disk.rename(temporary, file);
+        try {
+            disk.forceDirectory();
+        } catch (IOException failure) {
+            // A later fsync may succeed without the name, so the next start must not find the file.
+            try {
+                disk.delete(file);
+            } catch (IOException second) {
+                failure.addSuppressed(second);
+            }
+            throw failure;
+        }
+    }
+
+    /** Rewrites both copies, {@code first} (0 or 1) before the other. */
+    public static void rewrite(Disk disk, String file, int first, Contents contents)
+            throws IOException {
+        for (int copy : new int[] {first, 1 - first}) {
+            disk.write(file, (long) copy * MetadataBlock.BYTES, contents.block(copy).encode());
+            disk.force(file);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.jangada.node.internal.disk;
+
+import io.jangada.node.storage.Disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+
+/**
+ * A sliding read buffer over a file, of 1 MiB or the size of the largest record. An unreadable
+ * block reads as zeros, which fail every checksum, and is remembered; the blocks around it are
+ * still read (R14).
+ */
+public final class FileWindow {
+    private static final int READ_BYTES = 1 << 20;
+
+    /** The number of bytes of the file that the window covers. */
+    public final int limit;
+
+    private final Disk disk;
+    private final String file;
+    private final BitSet unreadable = new BitSet();
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private int start;
+    private int readBytes = READ_BYTES;
+    private boolean uncached;
+    private long bytesRead;
+
+    /** Covers the first {@code bytesMax} bytes of the file, or all of it if it is shorter. */
+    public FileWindow(Disk disk, String file, int bytesMax) throws IOException {
+        this.disk = disk;
+        this.file = file;
+        this.limit = (int) Math.min(bytesMax, disk.size(file));
+    }
+
+    /** Covers the whole file, and reads at least {@code readBytes} at a time. */
+    public static FileWindow cached(Disk disk, String file, int readBytes) throws IOException {
+        FileWindow window = new FileWindow(disk, file, Integer.MAX_VALUE);
+        window.readBytes = readBytes;
+        return window;
+    }
+
+    /** Like {@link #cached}, with {@link Disk#readUncached}. */
+    public static FileWindow uncached(Disk disk, String file, int readBytes) throws IOException {
+        FileWindow window = cached(disk, file, readBytes);
+        window.uncached = true;
+        return window;
+    }
+
+    public long bytesRead() {
+        return bytesRead;
+    }
+
+    /**
+     * Returns the position in {@link #bytes} of the {@code length} bytes at file offset {@code
+     * offset}. May slide the window, which invalidates earlier positions.
+     */
+    public int seek(int offset, int length) {
+        if (offset < start || offset + length > start + buffer.limit()) {
+            load(offset, Math.min(Math.max(length, readBytes), limit - offset));
+        }
+        return offset - start;
+    }
+
+    public ByteBuffer bytes() {
+        return buffer;
+    }
+
+    private void load(int offset, int length) {
+        if (length > buffer.capacity()) {
+            buffer = ByteBuffer.allocate(length);
+        }
+        start = offset;
+        bytesRead += length;
+        buffer.clear().limit(length);
+        if (!read(offset, length)) {
+            int end;
+            for (int at = offset; at < offset + length; at = end) {
+                end = Math.min(offset + length, (at / FileLayout.BLOCK + 1) * FileLayout.BLOCK);
+                if (!read(at, end - at)) {
+                    unreadable.set(at / FileLayout.BLOCK);
+                    buffer.put(at - offset, new byte[end - at]);
+                }
+            }
+        }
+    }
+
+    private boolean read(int offset, int length) {
+        try {
+            ByteBuffer part = buffer.slice(offset - start, length);
+            int count =
+                    uncached
+                            ? disk.readUncached(file, offset, part)
+                            : disk.read(file, offset, part);
+            return count == length;
+        } catch (IOException unread) {
+            return false;
+        }
+    }
+
+    /**
+     * The offset of the first unreadable block from {@code offset} on; negative if there is none.
+     */
+    public int nextUnreadable(int offset) {
+        int block = unreadable.nextSetBit(offset / FileLayout.BLOCK);
+        return block < 0 ? -1 : block * FileLayout.BLOCK;
+    }
+}

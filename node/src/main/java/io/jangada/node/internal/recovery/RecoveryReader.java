@@ -1,0 +1,434 @@
+package io.jangada.node.internal.recovery;
+
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.internal.snapshotfile.SnapshotInventory;
+import io.jangada.node.internal.wal.ChainPosition;
+import io.jangada.node.internal.wal.ForcedClusterRecord;
+import io.jangada.node.internal.wal.IdentityFile;
+import io.jangada.node.internal.wal.RepairFiles;
+import io.jangada.node.internal.wal.VoteFile;
+import io.jangada.node.internal.wal.WalBase;
+import io.jangada.node.internal.wal.WalEntryIndex;
+import io.jangada.node.internal.wal.WalSegmentBoundaries;
+import io.jangada.node.storage.DamagedEntry;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.MachinePosition;
+import io.jangada.node.storage.Manifest;
+import io.jangada.node.storage.Recovery;
+import io.jangada.raft.HardState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The read-only phase of recovery: reads the identity, the vote, the snapshots and the log, and
+ * checks that they agree. A step that finds a reason not to start throws; an inspection may catch
+ * that and continue with the next step.
+ */
+public final class RecoveryReader {
+    /** One step of reading, which may fail independently of the others. */
+    @FunctionalInterface
+    public interface Step {
+        void run() throws IOException, RecoveryException, MetadataBlock.NewerFormatException;
+    }
+
+    private final Disk disk;
+    private List<String> files;
+    private final FindingCollector findings;
+    private WalEntryIndex entryIndex = new WalEntryIndex();
+    private @Nullable RepairFiles repairs;
+    private @Nullable Manifest lostSnapshot;
+    private @Nullable MachinePosition machine;
+    private @Nullable MetadataBlock identityBlock;
+    private @Nullable IdentityFile identity;
+    private @Nullable MetadataBlock voteBlock;
+    private @Nullable SnapshotInventory snapshotInventory;
+    private @Nullable WalReplayer replay;
+    private @Nullable WalSegmentBoundaries boundaries;
+    private @Nullable RecoverySegmentReader segmentReader;
+    private RecoverySegmentReader.@Nullable Result segmentResult;
+    private @Nullable ChainPosition lastSegmentStart;
+    private WalReplayer.@Nullable ReplayedTail tail;
+
+    public RecoveryReader(Disk disk, List<String> files, FindingCollector findings) {
+        this.disk = disk;
+        this.files = files;
+        this.findings = findings;
+    }
+
+    /** Replaces the file listing after a file was created. */
+    public void setFiles(List<String> names) {
+        files = names;
+    }
+
+    public IdentityFile readIdentity()
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        identityBlock = readBestCopy(IdentityFile.FILE, MetadataBlock.Kind.IDENTITY);
+        identity = IdentityFile.of(disk, identityBlock);
+        return identity;
+    }
+
+    /**
+     * Checks that the directory belongs to {@code expected}, or did before a new cluster was
+     * forced.
+     */
+    public void requireIdentity(Identity expected) throws RecoveryException {
+        Identity found = identity().content().identity();
+        ForcedClusterRecord forcedCluster = identity().content().forcedCluster();
+        boolean wasForcedFrom =
+                forcedCluster != null && forcedCluster.previousClusterId() == expected.clusterId();
+        if (found.clusterId() != expected.clusterId() && !wasForcedFrom) {
+            throw new RecoveryException(
+                    "%s: the directory belongs to cluster %x, not %x"
+                            .formatted(IdentityFile.FILE, found.clusterId(), expected.clusterId()));
+        }
+        if (!found.memberId().equals(expected.memberId())) {
+            throw new RecoveryException(
+                    "%s: the directory belongs to member %s, not %s"
+                            .formatted(IdentityFile.FILE, found.memberId(), expected.memberId()));
+        }
+        if (!found.initialCluster().equals(expected.initialCluster())) {
+            findings.add(
+                    Finding.Effect.NOTED,
+                    "the initial cluster stays as first configured: " + found.initialCluster());
+        }
+    }
+
+    /**
+     * Refuses a directory in which forcing a new cluster was interrupted; only forcing again
+     * completes it.
+     */
+    public void requireNoInterruptedForce() throws RecoveryException {
+        ForcedClusterRecord forcedCluster = identity().content().forcedCluster();
+        if (forcedCluster != null && !forcedCluster.completed()) {
+            throw new RecoveryException(
+                    IdentityFile.FILE
+                            + ": converting this member into a new single-member cluster was"
+                            + " interrupted; start it once more with --force-new-cluster");
+        }
+    }
+
+    public void readVote()
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        if (!files.contains(VoteFile.FILE)) {
+            throw new RecoveryException(
+                    VoteFile.FILE + ": the file is missing, so the term and vote are lost");
+        }
+        MetadataBlock block = readBestCopy(VoteFile.FILE, MetadataBlock.Kind.VOTE);
+        StorageId storageId = identity().content().storageId();
+        if (block.clusterId() != storageId.clusterId()
+                || block.incarnation() != storageId.incarnation()) {
+            throw new RecoveryException(VoteFile.FILE + ": the file belongs to another member");
+        }
+        if (block.body().limit() != VoteFile.Content.BYTES) {
+            throw new RecoveryException(
+                    VoteFile.FILE + ": the contents do not match format " + block.version());
+        }
+        voteBlock = block;
+    }
+
+    /** Sets the position of a durable state machine. Without one, every checkpoint is trusted. */
+    public void setMachinePosition(MachinePosition position) {
+        machine = position;
+    }
+
+    public @Nullable MachinePosition machinePosition() {
+        return machine;
+    }
+
+    /**
+     * Refuses a state machine that has applied entries although this member never has. Every
+     * snapshot but a seed, and every entry of a sole member, follows a durable term.
+     */
+    public void requireOwnMachine(boolean alone) throws RecoveryException {
+        boolean neverApplied =
+                identity().content().identity().bootEpoch() == 0
+                        || (voteBlock != null
+                                && vote().hardState().currentTerm() == 0
+                                && (alone || snapshotInventory().newestManifest != null));
+        if (machine != null && machine.index() > 0 && neverApplied) {
+            throw new RecoveryException(
+                    "the state machine has stored the entries up to index "
+                            + machine.index()
+                            + ", but this directory is new or newly restored; delete the state"
+                            + " machine's data, or use the directory that belongs to it");
+        }
+    }
+
+    public void readSnapshots() throws IOException, MetadataBlock.NewerFormatException {
+        long machineIndex = machine == null ? Long.MAX_VALUE : machine.index();
+        snapshotInventory =
+                SnapshotInventory.read(
+                        disk, identity().content().storageId(), files, machineIndex, findings);
+    }
+
+    /**
+     * Replays the write-ahead log.
+     *
+     * @param alone see {@link Recovery#open}
+     * @param forcingNewCluster whether the member is the only one from now on, whatever the log
+     *     says
+     */
+    public void readJournal(boolean alone, boolean forcingNewCluster)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        repairs = RepairFiles.find(disk, identity().content().storageId(), files);
+        FindingCollector found = new FindingCollector();
+        RecoveryException refusal = null;
+        try {
+            replayJournal(alone, forcingNewCluster, Long.MAX_VALUE, found);
+        } catch (RecoveryException refused) {
+            refusal = refused;
+        }
+        ReplayedDamage.Hole hole = replay().firstHole();
+        if (hole == null || (refusal == null && replay().mayHavePeers())) {
+            findings.addAll(found);
+            replay().reportDamage(findings);
+        } else {
+            // An inspection or a repair needs the log as it is before the first damaged entry.
+            try {
+                replayJournal(alone, forcingNewCluster, hole.ordinal(), findings);
+            } catch (RecoveryException atHole) {
+                throw refusal == null ? atHole : refusal;
+            }
+            throw new RecoveryException(
+                    hole.where() + ": corrupt in one read and intact in the next");
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    private void replayJournal(
+            boolean alone, boolean forcingNewCluster, long strictFrom, FindingCollector findings)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        entryIndex = new WalEntryIndex();
+        IdentityFile.Content content = identity().content();
+        WalBase base = identity().base();
+        long voteWatermark = voteBlock == null ? 0 : vote().watermark();
+        long watermark = Math.max(voteWatermark, content.watermark());
+        WalReplayer replayer =
+                new WalReplayer(
+                        alone,
+                        forcingNewCluster,
+                        snapshotInventory().newest(),
+                        snapshotInventory().newestManifest,
+                        base,
+                        watermark,
+                        requireRead(repairs),
+                        findings);
+        replayer.refuseDamageFrom(strictFrom);
+        replay = replayer;
+        WalSegmentBoundaries foundBoundaries = new WalSegmentBoundaries(base);
+        boundaries = foundBoundaries;
+        RecoverySegmentReader segments =
+                new RecoverySegmentReader(
+                        disk, content.storageId(), replayer, entryIndex, foundBoundaries, findings);
+        segmentReader = segments;
+        RecoverySegmentReader.Result found =
+                segments.read(files, base.segment(), content.lastSegment());
+        segmentReader = null;
+        segmentResult = found;
+        lastSegmentStart = replayer.position();
+        tail = replayTail(found, replayer);
+    }
+
+    /**
+     * After {@link #readJournal} has failed, replays the intact records of the last segment that
+     * was scanned. Normally a segment is replayed only once the next one has been scanned.
+     */
+    public void replayPendingSegment() throws IOException {
+        WalSegmentScan pending = segmentReader == null ? null : segmentReader.pending();
+        if (pending == null) {
+            return;
+        }
+        replay().refuseDamageFrom(0);
+        try {
+            WalReplayer.ReplayedTail unused = replay().replayLast(pending);
+        } catch (RecoveryException known) {
+            segmentReader = null; // the records before the corruption have been replayed
+        }
+    }
+
+    private static WalReplayer.ReplayedTail replayTail(
+            RecoverySegmentReader.Result segmentResult, WalReplayer replay)
+            throws IOException, RecoveryException {
+        WalSegmentScan scan = segmentResult.last();
+        if (scan != null) {
+            return replay.replayLast(scan);
+        }
+        // Compaction may delete all records before the first batch of a new segment is durable.
+        if (replay.durableWatermark() > replay.lastOrdinal()) {
+            throw new RecoveryException(
+                    "a segment is missing: the write-ahead log has no records, but record "
+                            + replay.durableWatermark()
+                            + " had been fsynced");
+        }
+        return new WalReplayer.ReplayedTail(List.of(), -1);
+    }
+
+    /** Checks that neither the identity nor the vote was rolled back behind the log. */
+    public void requireNoRollback() throws RecoveryException {
+        if (voteBlock != null && voteBlock.sequence() < replay().voteSequence()) {
+            throw new RecoveryException(
+                    VoteFile.FILE
+                            + ": the file is older than the write-ahead log, so the latest term and"
+                            + " vote are lost");
+        }
+        if (identity().content().identity().bootEpoch() < replay().bootEpoch()) {
+            throw new RecoveryException(
+                    IdentityFile.FILE + ": the file is older than the write-ahead log");
+        }
+    }
+
+    /**
+     * Decides whether to continue from the log or the snapshot; throws if there is a gap between
+     * them that no peer can fill.
+     */
+    public RecoverySource chooseSource() throws RecoveryException {
+        WalReplayer log = replay();
+        RecoverySource source = log.chooseSource();
+        String machineBehind = describeMachineBehind();
+        if (source != RecoverySource.REFUSE && source != RecoverySource.LOST) {
+            log.dropDamageUpTo(snapshotInventory().newest());
+            if (machineBehind != null) {
+                findings.add(Finding.Effect.NOTED, machineBehind + "; the rest is applied again");
+            }
+            return source;
+        }
+        String why =
+                snapshotInventory().corruptionMessages.isEmpty()
+                        ? "a snapshot is missing"
+                        : String.join("; ", snapshotInventory().corruptionMessages);
+        why = machineBehind == null ? why : machineBehind;
+        why += ": the log starts after index " + (log.log().first() - 1);
+        if (source == RecoverySource.REFUSE) {
+            String missing = machineBehind == null ? "the file" : "the state machine's data";
+            throw new RecoveryException(
+                    why + "; put " + missing + " back, or restore the directory from a backup");
+        }
+        lostSnapshot =
+                Stream.of(snapshotInventory().newestManifest, snapshotInventory().setAsideManifest)
+                        .filter(manifest -> manifest != null && log.continuesFrom(manifest))
+                        .findFirst()
+                        .orElse(null);
+        log.dropDamageUpTo(lostSnapshot);
+        // The core cannot hold back both a lost prefix and entries that it must not trust.
+        if (log.resendFrom() <= log.log().last()
+                || log.damagedEntries().stream().anyMatch(DamagedEntry::mayBeConfiguration)) {
+            throw new RecoveryException(
+                    why
+                            + ", and its entries from index "
+                            + log.suspectFrom()
+                            + " on may be corrupt");
+        }
+        findings.add(Finding.Effect.AWAITED, why + "; a snapshot from another member is awaited");
+        return source;
+    }
+
+    /** Null unless the state machine lacks entries that a checkpoint relies on. */
+    private @Nullable String describeMachineBehind() {
+        List<SnapshotFiles> unreached = snapshotInventory().unreached;
+        if (machine == null || unreached.isEmpty()) {
+            return null;
+        }
+        return "the state machine has stored the entries up to index %d, but %s relies on those up to %d"
+                .formatted(
+                        machine.index(),
+                        unreached.getLast().dataFile(),
+                        unreached.getLast().index());
+    }
+
+    /** The result of all steps, once they have succeeded. */
+    public ReadResult result(RecoverySource source) {
+        return new ReadResult(
+                requireRead(segmentResult),
+                replay(),
+                requireRead(lastSegmentStart),
+                requireRead(tail),
+                entryIndex,
+                requireRead(boundaries),
+                snapshotInventory(),
+                source,
+                machine,
+                requireRead(repairs),
+                lostSnapshot);
+    }
+
+    public IdentityFile identity() {
+        return requireRead(identity);
+    }
+
+    public MetadataBlock identityBlock() {
+        return requireRead(identityBlock);
+    }
+
+    public MetadataBlock voteBlock() {
+        return requireRead(voteBlock);
+    }
+
+    public VoteFile.Content vote() {
+        return VoteFile.Content.decode(voteBlock().body());
+    }
+
+    /** Null if the vote file could not be read. */
+    public @Nullable HardState hardState() {
+        return voteBlock == null ? null : vote().hardState();
+    }
+
+    public SnapshotInventory snapshotInventory() {
+        return requireRead(snapshotInventory);
+    }
+
+    /** The replayed log, up to its end or to the corruption that stopped the replay. */
+    public WalReplayer replay() {
+        return requireRead(replay);
+    }
+
+    private static <T> T requireRead(@Nullable T value) {
+        if (value == null) {
+            throw new IllegalStateException("this part of the directory has not been read yet");
+        }
+        return value;
+    }
+
+    private MetadataBlock readBestCopy(String file, MetadataBlock.Kind kind)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        DualCopyFile copies = DualCopyFile.read(disk, file, kind);
+        if (copies.best() == null) {
+            throw new RecoveryException(
+                    file
+                            + " at offsets 0 and "
+                            + MetadataBlock.BYTES
+                            + ": both copies are corrupt");
+        }
+        // A shorter file has lost its second copy, which is rewritten like a corrupt one.
+        if (disk.size(file) > DualCopyFile.BYTES) {
+            throw new RecoveryException(
+                    file
+                            + ": the file has "
+                            + disk.size(file)
+                            + " bytes, expected "
+                            + DualCopyFile.BYTES);
+        }
+        if (copies.hasCorruptCopy()) {
+            int at = (1 - copies.best().copy()) * MetadataBlock.BYTES;
+            findings.add(
+                    Finding.Effect.MENDED,
+                    file
+                            + " at offset "
+                            + at
+                            + ": one copy is corrupt; it is rewritten from the other");
+        }
+        return copies.best();
+    }
+}

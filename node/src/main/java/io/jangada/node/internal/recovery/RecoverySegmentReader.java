@@ -1,0 +1,227 @@
+package io.jangada.node.internal.recovery;
+
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FileWindow;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.wal.WalEntryIndex;
+import io.jangada.node.internal.wal.WalSegment;
+import io.jangada.node.internal.wal.WalSegmentBoundaries;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Scans the segment files in order during recovery and replays all but the last. A segment ends
+ * where the next one begins: an ordinal that occurs in both counts only in the later one.
+ */
+public final class RecoverySegmentReader {
+    private final Disk disk;
+    private final StorageId storageId;
+    private final WalReplayer replay;
+    private final WalEntryIndex entryIndex;
+    private final WalSegmentBoundaries boundaries;
+    private final FindingCollector findings;
+
+    private final List<WalSegment> blank = new ArrayList<>();
+    private final List<String> obsolete = new ArrayList<>();
+    private @Nullable WalSegmentScan last;
+    private long highest;
+
+    /** Disk bytes used by the segment that was replayed last. */
+    private long usedBytes;
+
+    RecoverySegmentReader(
+            Disk disk,
+            StorageId storageId,
+            WalReplayer replay,
+            WalEntryIndex entryIndex,
+            WalSegmentBoundaries boundaries,
+            FindingCollector findings) {
+        this.disk = disk;
+        this.storageId = storageId;
+        this.replay = replay;
+        this.entryIndex = entryIndex;
+        this.boundaries = boundaries;
+        this.findings = findings;
+    }
+
+    /**
+     * The segments found. All but the last have been replayed.
+     *
+     * @param last the last segment with records; null if there is none
+     * @param blank preallocated segments that were never used
+     * @param obsolete files whose records are all superseded or compacted
+     * @param highest the highest segment number that exists or was compacted
+     */
+    public record Result(
+            @Nullable WalSegmentScan last,
+            List<WalSegment> blank,
+            List<String> obsolete,
+            long highest) {}
+
+    /**
+     * Scans all segments among {@code files}.
+     *
+     * @param first the number of the first segment that was not compacted
+     * @param registered the highest segment number that must exist, or 0
+     */
+    Result read(List<String> files, long first, long registered)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        for (String file : files) {
+            Long number = FileLayout.segmentNumber(file);
+            if (number != null) {
+                highest = number;
+                if (number < first) {
+                    obsolete.add(file); // compacted, but a crash prevented its deletion
+                } else {
+                    scanSegment(file, number);
+                }
+            }
+        }
+        requireRegisteredSegments(files, first, registered);
+        if (last != null) {
+            requireFullSize(last.segment, last.size);
+            // The last batch may have been entirely in the unreadable blocks, leaving no trace.
+            requireReadable(last);
+        }
+        return new Result(last, blank, obsolete, Math.max(highest, first - 1));
+    }
+
+    /**
+     * The segment scanned last. It is replayed when the next one is scanned, or else by the caller.
+     */
+    @Nullable WalSegmentScan pending() {
+        return last;
+    }
+
+    /**
+     * Checks that no registered segment after the last one with records is missing. They were
+     * created consecutively, and any of them may have been appended to.
+     */
+    private void requireRegisteredSegments(List<String> files, long first, long registered)
+            throws RecoveryException {
+        long next = last != null ? last.segment.number + 1 : first > 0 ? first : registered;
+        for (long number = Math.min(next, registered); number <= registered; number++) {
+            if (registered != 0 && !files.contains(FileLayout.segmentFile(number))) {
+                throw new RecoveryException(FileLayout.segmentFile(number) + " is missing");
+            }
+        }
+    }
+
+    private void scanSegment(String file, long number)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        WalSegment inferred = inferIfHeaderCorrupt(file, number);
+        WalSegment segment =
+                inferred == null ? WalSegmentScan.readHeader(disk, number, storageId) : inferred;
+        FileWindow window = WalSegmentScan.window(disk, segment);
+        if (WalSegmentScan.isBlank(disk, segment, window)) {
+            if (inferred == null) {
+                blank.add(segment);
+            } else {
+                obsolete.add(file);
+            }
+            return;
+        }
+        WalSegmentScan scan =
+                WalSegmentScan.read(disk, segment, window, storageId, replay.lastOrdinal() + 1);
+        scan.warnings.forEach(line -> findings.add(Finding.Effect.IGNORED, line));
+        if (scan.firstOrdinal() == Long.MAX_VALUE) {
+            requireFullSize(segment, scan.size);
+            requireReadable(scan);
+            obsolete.add(file);
+            return;
+        }
+        if (last != null) {
+            replaySealed(last, scan.firstOrdinal() - 1);
+        }
+        replay.recoverChain(scan);
+        boundaries.beginSegment(number, replay.position(), usedBytes);
+        usedBytes = 0;
+        replay.raiseWatermark(scan.durableOrdinal());
+        last = scan;
+    }
+
+    private @Nullable WalSegment inferIfHeaderCorrupt(String file, long number)
+            throws IOException, MetadataBlock.NewerFormatException {
+        if (MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0) != null) {
+            return null;
+        }
+        WalSegment inferred = SegmentGeometry.infer(disk, number, storageId);
+        if (inferred != null) {
+            findings.add(
+                    Finding.Effect.IGNORED,
+                    file + " at offset 0: the segment header is corrupt; no entry is lost");
+        }
+        return inferred;
+    }
+
+    private void replaySealed(WalSegmentScan scan, long end) throws IOException, RecoveryException {
+        List<WalReplayer.KeptRecord> kept =
+                replay.replaySealed(scan, Math.min(end, scan.lastOrdinal()));
+        if (kept.isEmpty()) {
+            obsolete.add(scan.segment.file);
+            return;
+        }
+        indexRecords(entryIndex, boundaries, scan, kept);
+        usedBytes = FileLayout.align(end(kept), FileLayout.BLOCK);
+        if (scan.size != scan.segment.bytes && scan.size != usedBytes) {
+            findings.add(
+                    Finding.Effect.IGNORED,
+                    scan.segment.file + ": unexpected file size of " + scan.size + " bytes");
+        }
+    }
+
+    private static void requireReadable(WalSegmentScan scan) throws RecoveryException {
+        if (scan.hasUnreadableIdentifiersAndRecords()) {
+            throw new RecoveryException(
+                    scan.segment.file
+                            + ": blocks of both identifiers and records cannot be read, so the end"
+                            + " of the log is unknown");
+        }
+    }
+
+    private static void requireFullSize(WalSegment segment, long size) throws RecoveryException {
+        if (size != segment.bytes) {
+            throw new RecoveryException(
+                    segment.file
+                            + " at offset "
+                            + size
+                            + ": the file ends here, but should have "
+                            + segment.bytes
+                            + " bytes");
+        }
+    }
+
+    public static void indexRecords(
+            WalEntryIndex entryIndex,
+            WalSegmentBoundaries boundaries,
+            WalSegmentScan scan,
+            List<WalReplayer.KeptRecord> kept) {
+        for (WalReplayer.KeptRecord record : kept) {
+            entryIndex.addRecord(
+                    scan.segment.number,
+                    record.type(),
+                    record.index(),
+                    record.offset(),
+                    record.end());
+            boundaries.addRecord(record.type(), record.index(), record.term());
+        }
+    }
+
+    /** The file offset at which the last of these records ends. */
+    public static int end(List<WalReplayer.KeptRecord> kept) {
+        int end = 0;
+        for (WalReplayer.KeptRecord record : kept) {
+            end = Math.max(end, record.end());
+        }
+        return end;
+    }
+}

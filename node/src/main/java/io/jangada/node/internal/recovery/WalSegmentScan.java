@@ -1,0 +1,374 @@
+package io.jangada.node.internal.recovery;
+
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FileWindow;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordIdentifier;
+import io.jangada.node.internal.wal.WalSegment;
+import io.jangada.node.storage.Disk;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The records and identifiers that can be read from one segment file, sorted by ordinal. The scan
+ * only reports; {@link WalReplayer} decides what is kept.
+ */
+public final class WalSegmentScan {
+    private static final ByteBuffer ZERO_BLOCK =
+            ByteBuffer.allocate(FileLayout.BLOCK).asReadOnlyBuffer();
+
+    public final WalSegment segment;
+    final long size;
+    public final List<ScannedRecord> records = new ArrayList<>();
+    public final List<WalRecordIdentifier> identifiers = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
+
+    /**
+     * Whether an identifier is corrupt, and whether there are non-zero bytes that are not a record.
+     */
+    private boolean hasCorruptIdentifier;
+
+    private boolean hasGarbage;
+
+    private final FileWindow window;
+    private final StorageId storageId;
+
+    private WalSegmentScan(WalSegment segment, long size, FileWindow window, StorageId storageId) {
+        this.segment = segment;
+        this.size = size;
+        this.window = window;
+        this.storageId = storageId;
+    }
+
+    /**
+     * A record with a valid header.
+     *
+     * @param intact whether the payload matches its checksum
+     * @param payloadCrc the stored payload checksum; meaningful only if {@code intact}
+     * @param firstOrdinal the first four bytes of the payload; 0 if it is shorter
+     */
+    public record ScannedRecord(
+            WalRecordHeader header, boolean intact, int payloadCrc, int firstOrdinal) {
+        public long ordinal() {
+            return header.ordinal();
+        }
+    }
+
+    /**
+     * Scans a segment.
+     *
+     * @param near an ordinal close to those in the file
+     */
+    public static WalSegmentScan read(Disk disk, WalSegment segment, StorageId storageId, long near)
+            throws IOException {
+        return read(disk, segment, window(disk, segment), storageId, near);
+    }
+
+    /** Scans a segment through a {@code window} that may already have read part of it. */
+    static WalSegmentScan read(
+            Disk disk, WalSegment segment, FileWindow window, StorageId storageId, long near)
+            throws IOException {
+        WalSegmentScan scan =
+                new WalSegmentScan(segment, disk.size(segment.file), window, storageId);
+        scan.findIdentifiers(near);
+        scan.findRecords();
+        scan.warnOfUnreadableBlocks();
+        scan.records.sort(Comparator.comparingLong(ScannedRecord::ordinal));
+        scan.identifiers.sort(Comparator.comparingLong(WalRecordIdentifier::ordinal));
+        return scan;
+    }
+
+    static FileWindow window(Disk disk, WalSegment segment) throws IOException {
+        return new FileWindow(disk, segment.file, segment.bytes);
+    }
+
+    /** Reads the header of segment {@code number}. */
+    public static WalSegment readHeader(Disk disk, long number, StorageId storageId)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        return readHeader(disk, FileLayout.segmentFile(number), number, storageId);
+    }
+
+    /** Reads the header of segment {@code number} from a file that may have been renamed. */
+    static WalSegment readHeader(Disk disk, String file, long number, StorageId storageId)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        MetadataBlock block = MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0);
+        if (block == null) {
+            throw new RecoveryException(file + " at offset 0: the segment header is corrupt");
+        }
+        if (block.clusterId() != storageId.clusterId()
+                || block.incarnation() != storageId.incarnation()
+                || block.sequence() != number) {
+            throw new RecoveryException(
+                    file + " at offset 0: the segment header belongs to another file or member");
+        }
+        return new WalSegment(file, number, block.body().getInt(0), block.body().getInt(4));
+    }
+
+    /** Whether the segment has its full size and holds only zeros after its header. */
+    static boolean isBlank(Disk disk, WalSegment segment, FileWindow window) throws IOException {
+        if (disk.size(segment.file) != segment.bytes) {
+            return false;
+        }
+        for (int at = MetadataBlock.BYTES; at < segment.bytes; at += FileLayout.BLOCK) {
+            int start = window.seek(at, FileLayout.BLOCK);
+            int end = start + FileLayout.BLOCK;
+            if (firstNonZero(window.bytes(), start, end) < end) {
+                return false;
+            }
+        }
+        return window.nextUnreadable(MetadataBlock.BYTES) < 0;
+    }
+
+    /** The position of the first non-zero byte from {@code from} on, or {@code to}. */
+    public static int firstNonZero(ByteBuffer bytes, int from, int to) {
+        int at = from;
+        // A start reads the unused megabytes of a segment. The JVM compares blocks with vector
+        // instructions even before it has optimized this method.
+        while (to - at >= FileLayout.BLOCK
+                && bytes.slice(at, FileLayout.BLOCK).mismatch(ZERO_BLOCK) < 0) {
+            at += FileLayout.BLOCK;
+        }
+        while (at + 8 <= to && bytes.getLong(at) == 0) {
+            at += 8;
+        }
+        while (at < to && bytes.get(at) == 0) {
+            at++;
+        }
+        return at;
+    }
+
+    private void findIdentifiers(long near) {
+        int end = Math.min(segment.recordsStart(), window.limit);
+        int slot = FileLayout.BLOCK;
+        for (; slot + WalRecordIdentifier.BYTES <= end; slot += WalRecordIdentifier.BYTES) {
+            int at = window.seek(slot, WalRecordIdentifier.BYTES);
+            int nonZero = firstNonZero(window.bytes(), at, at + WalRecordIdentifier.BYTES) - at;
+            if (nonZero == WalRecordIdentifier.BYTES) {
+                continue;
+            }
+            WalRecordIdentifier found =
+                    WalRecordIdentifier.read(
+                            window.bytes(), at, slot, storageId, segment.number, near);
+            if (found == null) {
+                hasCorruptIdentifier = true;
+                warn(slot + nonZero, "an identifier is corrupt");
+            } else {
+                identifiers.add(found);
+            }
+        }
+    }
+
+    private void findRecords() {
+        int offset = segment.recordsStart();
+        boolean warned = false;
+        while (offset + 8 <= window.limit) {
+            int at = window.seek(offset, Math.min(WalRecordHeader.BYTES, window.limit - offset));
+            WalRecordHeader header =
+                    WalRecordHeader.read(window.bytes(), at, offset, storageId, segment.number);
+            if (header != null) {
+                records.add(scanRecord(header));
+                offset = Math.min(header.end(), window.limit);
+                warned = false;
+                continue;
+            }
+            // Skip zeros quickly: they fill most of a file, and no header starts with them.
+            int zeros = firstNonZero(window.bytes(), at, window.bytes().limit()) - at;
+            if (zeros < 8 && !warned) {
+                warned = true;
+                hasGarbage = true;
+                warn(offset + zeros, "non-zero bytes that are not a record");
+            }
+            offset += Math.max(8, zeros & -8);
+        }
+    }
+
+    private ScannedRecord scanRecord(WalRecordHeader header) {
+        if (header.end() > window.limit) {
+            return new ScannedRecord(header, false, 0, 0);
+        }
+        int length = header.length();
+        int total = header.end() - header.payloadOffset();
+        int at = window.seek(header.payloadOffset(), total);
+        ByteBuffer bytes = window.bytes();
+        int crc = bytes.getInt(at + length);
+        int padding = firstNonZero(bytes, at + length + 4, at + total) - at;
+        if (padding < total) {
+            warn(header.payloadOffset() + padding, "non-zero padding after a record");
+        }
+        boolean intact = FileLayout.crc(bytes, at, length) == crc;
+        return new ScannedRecord(header, intact, crc, length < 4 ? 0 : bytes.getInt(at));
+    }
+
+    private void warnOfUnreadableBlocks() {
+        for (int at = window.nextUnreadable(0);
+                at >= 0;
+                at = window.nextUnreadable(at + FileLayout.BLOCK)) {
+            warn(at, "the block cannot be read and is treated as corrupt");
+        }
+    }
+
+    private void warn(int at, String what) {
+        warnings.add(segment.file + " at offset " + at + ": " + what);
+    }
+
+    /**
+     * Whether both identifier blocks and record blocks are unreadable, so that they may hold
+     * anything.
+     */
+    boolean hasUnreadableIdentifiersAndRecords() {
+        int first = window.nextUnreadable(0);
+        return first >= 0
+                && first < segment.recordsStart()
+                && window.nextUnreadable(segment.recordsStart()) >= 0;
+    }
+
+    /** Whether a record may have been lost together with its identifier. */
+    boolean mayHaveLostRecords() {
+        int first = window.nextUnreadable(0);
+        boolean unnamed = hasCorruptIdentifier || (first >= 0 && first < segment.recordsStart());
+        boolean lost = hasGarbage || window.nextUnreadable(segment.recordsStart()) >= 0;
+        return (unnamed && lost) || size < segment.recordsStart();
+    }
+
+    /** The lowest ordinal that the file may hold, or {@link Long#MAX_VALUE} if none is known. */
+    long firstOrdinal() {
+        long first = identifiers.isEmpty() ? Long.MAX_VALUE : identifiers.getFirst().ordinal();
+        for (ScannedRecord record : records) {
+            first = Math.min(first, record.header().durableOrdinal() + 1);
+        }
+        return first;
+    }
+
+    /** The highest ordinal in any record or identifier, or 0. */
+    long lastOrdinal() {
+        long lastOrdinal = identifiers.isEmpty() ? 0 : identifiers.getLast().ordinal();
+        return records.isEmpty() ? lastOrdinal : Math.max(lastOrdinal, records.getLast().ordinal());
+    }
+
+    /** The highest ordinal that these records prove to have been fsynced. */
+    long durableOrdinal() {
+        return records.stream()
+                .mapToLong(record -> record.header().durableOrdinal())
+                .max()
+                .orElse(0);
+    }
+
+    @Nullable ScannedRecord find(long ordinal) {
+        int low = 0;
+        int high = records.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            ScannedRecord found = records.get(middle);
+            if (found.ordinal() == ordinal) {
+                return found;
+            }
+            if (found.ordinal() < ordinal) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return null;
+    }
+
+    public @Nullable WalRecordIdentifier identifier(long ordinal) {
+        int low = 0;
+        int high = identifiers.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            WalRecordIdentifier found = identifiers.get(middle);
+            if (found.ordinal() == ordinal) {
+                return found;
+            }
+            if (found.ordinal() < ordinal) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the sector at {@code offset} is readable and all zeros. */
+    boolean isZeroSector(int offset) {
+        return offset + FileLayout.SECTOR <= window.limit && isZero(offset, FileLayout.SECTOR);
+    }
+
+    /** Whether the eight bytes at {@code offset}, a multiple of 8, are readable and all zeros. */
+    boolean isZero(int offset) {
+        return offset + 8 <= window.limit && isZero(offset, 8);
+    }
+
+    private boolean isZero(int offset, int length) {
+        int at = window.seek(offset, length);
+        return firstNonZero(window.bytes(), at, at + length) == at + length
+                && window.nextUnreadable(offset) != (offset & -FileLayout.BLOCK);
+    }
+
+    /** Whether an identifier has {@code ordinal} or a later one. */
+    boolean hasIdentifierFrom(long ordinal) {
+        return !identifiers.isEmpty() && identifiers.getLast().ordinal() >= ordinal;
+    }
+
+    /** Reads and verifies again the payload of a record that the scan found intact. */
+    Bytes payload(WalRecordHeader header) throws IOException {
+        int at = window.seek(header.payloadOffset(), header.length() + 4);
+        ByteBuffer bytes = window.bytes();
+        if (FileLayout.crc(bytes, at, header.length()) != bytes.getInt(at + header.length())) {
+            throw new IOException(
+                    segment.file
+                            + " at offset "
+                            + header.payloadOffset()
+                            + ": the payload passed its checksum on the first read and fails it"
+                            + " now");
+        }
+        return Bytes.copyOf(bytes.slice(at, header.length()));
+    }
+
+    /**
+     * Passes the bytes from {@code offset} to the last non-zero byte to {@code reader}, in pieces.
+     */
+    public void forEachPiece(int offset, PieceReader reader) throws IOException {
+        int end = end();
+        for (int at = offset; at < end; at += FileLayout.BLOCK) {
+            int length = Math.min(FileLayout.BLOCK, end - at);
+            reader.read(at - offset, piece(at, length));
+        }
+    }
+
+    private ByteBuffer piece(int offset, int length) {
+        int at = window.seek(offset, length);
+        return window.bytes().slice(at, length);
+    }
+
+    /** Receives a piece of the file and its position relative to the first piece. */
+    public interface PieceReader {
+        void read(int position, ByteBuffer piece) throws IOException;
+    }
+
+    /** The offset after the last non-zero byte. */
+    public int end() {
+        int end = 0;
+        for (int at = 0; at < window.limit; at += FileLayout.BLOCK) {
+            int length = Math.min(FileLayout.BLOCK, window.limit - at);
+            int start = window.seek(at, length);
+            for (int i = length; i > 0; i--) {
+                if (window.bytes().get(start + i - 1) != 0) {
+                    end = at + i;
+                    break;
+                }
+            }
+        }
+        return end;
+    }
+}

@@ -1,0 +1,207 @@
+package io.jangada.node.internal.snapshotfile;
+
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Manifest;
+import io.jangada.node.storage.Snapshots;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * A snapshot in progress, either written from the local state machine or received from a peer.
+ * Owned by {@link Snapshots}.
+ */
+public final class SnapshotDraft {
+    /**
+     * The file is fsynced after this many chunks. A single fsync at the end of a large snapshot
+     * would stall the write-ahead log's fsyncs for seconds.
+     */
+    public static final int CHUNKS_PER_FSYNC = 8;
+
+    private static final int BUFFER_BYTES_MIN = 1 << 13;
+
+    public final SnapshotFiles files;
+
+    /** The target manifest; null for a local snapshot until all its data is written. */
+    public @Nullable Manifest manifest;
+
+    /** The chunks that are on disk and intact. */
+    public final BitSet presentChunks = new BitSet();
+
+    public Phase phase;
+
+    private final Disk disk;
+    private final StorageId storageId;
+    private final Bytes members;
+    private final int chunkBytes;
+    private final boolean received;
+
+    /**
+     * For a local snapshot, the incomplete last chunk. Grows on demand, as most snapshots are
+     * small.
+     */
+    private ByteBuffer buffer;
+
+    private final List<Integer> checksums = new ArrayList<>();
+    private long bytes;
+    private int nextChunk;
+    private int unsyncedChunks;
+
+    /** The steps that a draft goes through. */
+    public enum Phase {
+        /** Checking which chunks of a partial download from an earlier run are intact. */
+        RESUMING,
+        WRITING,
+        SYNCING,
+        VERIFYING,
+        PUBLISHING
+    }
+
+    /** Starts a snapshot of the local state machine. */
+    public SnapshotDraft(
+            Disk disk, StorageId storageId, SnapshotFiles files, Bytes members, int chunkBytes) {
+        this.disk = disk;
+        this.storageId = storageId;
+        this.files = files;
+        this.members = members;
+        this.chunkBytes = chunkBytes;
+        this.received = false;
+        this.buffer = ByteBuffer.allocate(Math.min(chunkBytes, BUFFER_BYTES_MIN));
+        this.phase = Phase.WRITING;
+    }
+
+    /** Starts a download; {@code resume} says whether an earlier run left a partial file. */
+    public SnapshotDraft(Disk disk, StorageId storageId, Manifest manifest, boolean resume) {
+        this.disk = disk;
+        this.storageId = storageId;
+        this.files = new SnapshotFiles(manifest.index(), manifest.term());
+        this.manifest = manifest;
+        this.members = manifest.members();
+        this.chunkBytes = manifest.chunkBytes();
+        this.received = true;
+        this.buffer = ByteBuffer.allocate(0);
+        this.phase = resume ? Phase.RESUMING : Phase.WRITING;
+    }
+
+    public boolean isReceived() {
+        return received;
+    }
+
+    public void add(Bytes piece) throws IOException {
+        ByteBuffer source = piece.buffer();
+        while (source.hasRemaining()) {
+            int count = Math.min(source.remaining(), buffer.remaining());
+            buffer.put(source.slice(source.position(), count));
+            source.position(source.position() + count);
+            if (buffer.position() == chunkBytes) {
+                flush();
+            } else if (!buffer.hasRemaining()) {
+                int room = (int) Math.min(chunkBytes, 2L * buffer.capacity());
+                buffer = ByteBuffer.allocate(room).put(buffer.flip());
+            }
+        }
+    }
+
+    private void flush() throws IOException {
+        buffer.flip();
+        write(checksums.size(), buffer);
+        checksums.add(ManifestCodec.crc(buffer));
+        bytes += buffer.remaining();
+        buffer.clear();
+    }
+
+    /** Stores a received chunk; returns false if it does not match the manifest. */
+    public boolean put(Manifest expected, int number, Bytes contents) throws IOException {
+        ByteBuffer source = contents.buffer();
+        if (number < 0
+                || number >= expected.chunks()
+                || !ManifestCodec.matchesChunk(expected, number, source)) {
+            return false;
+        }
+        write(number, source);
+        presentChunks.set(number);
+        return true;
+    }
+
+    private void write(int number, ByteBuffer contents) throws IOException {
+        files.writeChunk(disk, storageId, number, chunkBytes, contents);
+        unsyncedChunks++;
+        if (unsyncedChunks == CHUNKS_PER_FSYNC) {
+            disk.force(files.partialFile());
+            unsyncedChunks = 0;
+        }
+    }
+
+    /** Ends the writing of chunks and starts fsync and verification. */
+    public void finishWriting() throws IOException {
+        if (!isReceived()) {
+            if (buffer.position() > 0) {
+                flush();
+            }
+            manifest =
+                    new Manifest(
+                            files.index(), files.term(), members, bytes, chunkBytes, checksums);
+        }
+        phase = Phase.SYNCING;
+    }
+
+    /** Does one bounded step; returns true when no work is left for now. */
+    public boolean doWork(Manifest expected) throws IOException {
+        switch (phase) {
+            case WRITING -> {
+                return true;
+            }
+            case RESUMING -> {
+                if (nextChunk < expected.chunks()) {
+                    presentChunks.set(nextChunk, isChunkIntact(expected, nextChunk));
+                    nextChunk++;
+                    return false;
+                }
+                phase = Phase.WRITING;
+                return true;
+            }
+            case SYNCING -> {
+                disk.force(files.partialFile());
+                nextChunk = 0;
+                phase = Phase.VERIFYING;
+            }
+            case VERIFYING -> {
+                if (nextChunk == expected.chunks()) {
+                    phase = Phase.PUBLISHING;
+                } else if (!isChunkIntact(expected, nextChunk++)) {
+                    throw new IOException(
+                            files.partialFile()
+                                    + ": chunk "
+                                    + (nextChunk - 1)
+                                    + " failed its checksum when it was read back");
+                }
+            }
+            case PUBLISHING -> {
+                disk.rename(files.partialFile(), files.dataFile());
+                disk.forceDirectory();
+                files.publish(disk, storageId, expected);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isChunkIntact(Manifest expected, int number) {
+        ByteBuffer found =
+                files.readChunk(
+                        disk,
+                        storageId,
+                        files.partialFile(),
+                        number,
+                        chunkBytes,
+                        expected.chunkSize(number));
+        return found != null && ManifestCodec.matchesChunk(expected, number, found);
+    }
+}

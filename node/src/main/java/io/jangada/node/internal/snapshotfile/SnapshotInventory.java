@@ -1,0 +1,219 @@
+package io.jangada.node.internal.snapshotfile;
+
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Manifest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Finds and verifies the snapshots in a directory during recovery. Only {@link #clean} changes
+ * files.
+ */
+public final class SnapshotInventory {
+    /** The usable snapshots, oldest first. */
+    public final List<Manifest> complete = new ArrayList<>();
+
+    /** The newest readable manifest, even if its snapshot's data is corrupt. */
+    public @Nullable Manifest newestManifest;
+
+    /** The manifest of a corrupt snapshot that an earlier start has set aside. */
+    public @Nullable Manifest setAsideManifest;
+
+    /** One line for each corrupt snapshot, naming the file. */
+    public final List<String> corruptionMessages = new ArrayList<>();
+
+    /** The checkpoints that are of no use, because the state machine lacks their entries. */
+    public final List<SnapshotFiles> unreached = new ArrayList<>();
+
+    /** The files of the readable manifests that belong to checkpoints. */
+    private final List<SnapshotFiles> checkpoints = new ArrayList<>();
+
+    private final Disk disk;
+    private final StorageId storageId;
+    private final List<SnapshotFiles> corrupt = new ArrayList<>();
+    private final List<SnapshotFiles> orphans = new ArrayList<>();
+    private final List<String> obsolete = new ArrayList<>();
+    private final List<Manifest> manifestsToRewrite = new ArrayList<>();
+
+    private SnapshotInventory(Disk disk, StorageId storageId) {
+        this.disk = disk;
+        this.storageId = storageId;
+    }
+
+    /**
+     * @param machineIndex the last index that the state machine has stored by itself
+     */
+    public static SnapshotInventory read(
+            Disk disk,
+            StorageId storageId,
+            List<String> files,
+            long machineIndex,
+            FindingCollector findings)
+            throws IOException, MetadataBlock.NewerFormatException {
+        SnapshotInventory inventory = new SnapshotInventory(disk, storageId);
+        for (String file : files) {
+            SnapshotFiles snapshot = SnapshotFiles.ofManifest(file);
+            if (snapshot != null) {
+                inventory.checkSnapshot(snapshot, files, findings);
+            }
+        }
+        inventory.complete.sort(Comparator.comparingLong(Manifest::index));
+        inventory.excludeCheckpointsAfter(machineIndex);
+        inventory.verify();
+        inventory.setAsideManifest = SnapshotFiles.readSetAsideManifest(disk, storageId, files);
+        for (String file : files) {
+            inventory.classifyLeftover(file, files);
+        }
+        for (String line : inventory.corruptionMessages) {
+            findings.add(Finding.Effect.UNUSED, line + "; the snapshot is set aside and not used");
+        }
+        return inventory;
+    }
+
+    private void excludeCheckpointsAfter(long machineIndex) {
+        for (Manifest manifest : List.copyOf(complete)) {
+            if (filesOf(manifest).checkpoint() && manifest.index() > machineIndex) {
+                unreached.add(filesOf(manifest));
+                complete.remove(manifest);
+            }
+        }
+    }
+
+    public SnapshotFiles filesOf(Manifest manifest) {
+        SnapshotFiles files = new SnapshotFiles(manifest.index(), manifest.term(), true);
+        return files.withCheckpoint(checkpoints.contains(files));
+    }
+
+    /**
+     * Verifies every chunk of the newest snapshot, falling back on older ones until one is intact.
+     */
+    private void verify() {
+        while (!complete.isEmpty()) {
+            Manifest newest = complete.getLast();
+            SnapshotFiles snapshot = filesOf(newest);
+            int corruptChunk = snapshot.firstCorruptChunk(disk, storageId, newest);
+            if (corruptChunk < 0) {
+                return;
+            }
+            corrupt.add(snapshot);
+            corruptionMessages.add(snapshot.corruptChunkMessage(newest, corruptChunk));
+            manifestsToRewrite.remove(newest);
+            complete.removeLast();
+        }
+    }
+
+    private void checkSnapshot(SnapshotFiles named, List<String> files, FindingCollector findings)
+            throws IOException, MetadataBlock.NewerFormatException {
+        SnapshotFiles.ManifestCopies copies = named.readManifest(disk, storageId);
+        SnapshotFiles snapshot = named.withCheckpoint(copies.checkpoint());
+        if (snapshot.checkpoint()) {
+            checkpoints.add(snapshot);
+        }
+        Manifest manifest = copies.manifest();
+        if (manifest == null) {
+            corrupt.add(snapshot);
+            corruptionMessages.add(snapshot.manifestFile() + ": both copies are corrupt");
+            return;
+        }
+        if (newestManifest == null || newestManifest.index() < manifest.index()) {
+            newestManifest = manifest;
+        }
+        long size = files.contains(snapshot.dataFile()) ? disk.size(snapshot.dataFile()) : 0;
+        if (!files.contains(snapshot.dataFile()) || size != SnapshotFiles.fileBytes(manifest)) {
+            corrupt.add(snapshot);
+            corruptionMessages.add(
+                    "%s at offset %d: the file ends here, but should have %d bytes"
+                            .formatted(
+                                    snapshot.dataFile(), size, SnapshotFiles.fileBytes(manifest)));
+            return;
+        }
+        if (copies.corruptCopy() >= 0) {
+            manifestsToRewrite.add(manifest);
+            long at = copies.corruptCopy() * disk.size(snapshot.manifestFile()) / 2;
+            findings.add(
+                    Finding.Effect.MENDED,
+                    snapshot.manifestFile()
+                            + " at offset "
+                            + at
+                            + ": one copy is corrupt; it is rewritten from the other");
+        }
+        complete.add(manifest);
+    }
+
+    /**
+     * Classifies a leftover file. Data that is newer than every complete snapshot is kept, so that
+     * its download can resume.
+     */
+    private void classifyLeftover(String file, List<String> files) {
+        SnapshotFiles data = SnapshotFiles.ofData(file);
+        if (data == null) {
+            if (SnapshotFiles.isSnapshotFile(file) && SnapshotFiles.ofManifest(file) == null) {
+                obsolete.add(file);
+            }
+            return;
+        }
+        boolean part = file.equals(data.partialFile());
+        boolean hasManifest = !part && files.contains(data.manifestFile());
+        boolean exists =
+                hasManifest && data.checkpoint() == checkpoints.contains(data.withCheckpoint(true));
+        Manifest newest = newest();
+        boolean superseded = newest != null && data.index() <= newest.index();
+        if (exists) {
+            return;
+        }
+        if (superseded
+                || hasManifest
+                || data.checkpoint()
+                || (part && files.contains(data.dataFile()))) {
+            obsolete.add(file);
+        } else if (!part) {
+            orphans.add(data);
+        }
+    }
+
+    public @Nullable Manifest newest() {
+        return complete.isEmpty() ? null : complete.getLast();
+    }
+
+    /** Deletes the checkpoints that the state machine does not reach. */
+    public void deleteUnreached() throws IOException {
+        for (SnapshotFiles checkpoint : unreached) {
+            checkpoint.delete(disk);
+        }
+        unreached.clear();
+    }
+
+    /**
+     * Rewrites corrupt manifest copies, sets corrupt snapshots aside, and deletes obsolete files.
+     */
+    public void clean() throws IOException {
+        for (Manifest manifest : manifestsToRewrite) {
+            filesOf(manifest).publish(disk, storageId, manifest);
+        }
+        // Only the last one is kept, and that must be the newest.
+        corrupt.sort(Comparator.comparingLong(SnapshotFiles::index));
+        for (SnapshotFiles snapshot : corrupt) {
+            snapshot.setAside(disk);
+        }
+        for (SnapshotFiles snapshot : orphans) {
+            disk.rename(snapshot.dataFile(), snapshot.partialFile());
+        }
+        for (String file : obsolete) {
+            if (disk.list().contains(file)) {
+                disk.delete(file);
+            }
+        }
+        if (!corrupt.isEmpty() || !orphans.isEmpty() || !obsolete.isEmpty()) {
+            disk.forceDirectory();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The files of snapshots. */
+@NullMarked
+package io.jangada.node.internal.snapshotfile;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,329 @@
+package io.jangada.node.internal.wal;
+
+import io.jangada.node.internal.disk.FailStopLatch;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.disk.WriteTimer;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Entries;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Writes queued entries to the write-ahead log with group commit: one batch and one fsync for
+ * everything that is queued. Runs on {@link Lane#APPEND}.
+ *
+ * <p>If no other batch follows soon, it appends a MARK record, which proves to recovery that the
+ * last batch was fsynced.
+ *
+ * <p>The queue and its byte count are concurrent because the Raft thread fills them. The volatile
+ * fields are read by the other lanes.
+ */
+public final class WalAppender {
+    /** Idle time after which a MARK record is written to prove that the last batch was fsynced. */
+    public static final long PROOF_DELAY_NANOS = 200_000_000L;
+
+    private final Disk disk;
+    private final FailStopLatch latch;
+    private final Journal.Listener listener;
+    private final WalSegmentPreallocator preallocator;
+    private final VoteFile votes;
+    private final WalEntryIndex entryIndex;
+    private final WalSegmentBoundaries boundaries;
+    private final WalCompactor compactor;
+    private final Limits limits;
+    private final LongSupplier nanoTime;
+    private final WalBatch batch;
+    private final WriteTimer writeTimer;
+
+    private final Queue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+
+    /** Requests that were taken from the queue and are not yet fully encoded. */
+    private final ArrayDeque<WriteRequest> taken = new ArrayDeque<>();
+
+    private WalSegment segment;
+    private int chain;
+    private final long bootEpoch;
+    private long recordedVoteSequence;
+    private boolean writing;
+
+    /** Whether the last batch was fsynced and nothing on disk proves that yet. */
+    private boolean unproven;
+
+    private boolean proving;
+    private long syncedAtNanos;
+    private long encodedWrite;
+    private long encodedBytes;
+
+    private volatile long durableOrdinal;
+    private volatile long persistedWrite;
+    private volatile long activeBytes;
+
+    /** The other parts of the journal that the appender uses. */
+    public record Collaborators(
+            Disk disk,
+            StorageId origin,
+            FailStopLatch latch,
+            Journal.Listener listener,
+            WalSegmentPreallocator preallocator,
+            VoteFile votes,
+            WalCompactor compactor) {}
+
+    public WalAppender(
+            Collaborators collaborators, Limits limits, OpenedWal opened, LongSupplier nanoTime) {
+        this.disk = collaborators.disk;
+        this.latch = collaborators.latch;
+        this.listener = collaborators.listener;
+        this.preallocator = collaborators.preallocator;
+        this.votes = collaborators.votes;
+        this.entryIndex = opened.entryIndex();
+        this.boundaries = opened.boundaries();
+        this.compactor = collaborators.compactor;
+        this.limits = limits;
+        this.nanoTime = nanoTime;
+        this.writeTimer = new WriteTimer(nanoTime);
+        this.batch = new WalBatch(collaborators.origin, limits.batchBytesMax());
+        this.segment = opened.segment();
+        this.chain = opened.end().chain();
+        this.durableOrdinal = opened.end().ordinal();
+        this.bootEpoch = opened.identity().content().identity().bootEpoch();
+        this.recordedVoteSequence = opened.voteSequence();
+        this.activeBytes = segment.usedBytes();
+    }
+
+    /** One append or reset, and how much of it has been encoded. */
+    private static final class WriteRequest {
+        /** The value of {@code resetTerm} for an append. */
+        static final long APPEND = -1;
+
+        final long write;
+
+        /** For a reset, the term of the entry that precedes the empty log. */
+        final long resetTerm;
+
+        final Entries entries;
+        final List<Payload> payloads;
+        final long bytes;
+
+        /**
+         * Position of the payload before which a TRUNCATE record is still to be written, or
+         * negative.
+         */
+        int truncateBefore;
+
+        int next;
+
+        WriteRequest(
+                long write,
+                long resetTerm,
+                Entries entries,
+                List<Payload> payloads,
+                int truncateBefore) {
+            this.write = write;
+            this.resetTerm = resetTerm;
+            this.entries = entries;
+            this.payloads = payloads;
+            this.truncateBefore = truncateBefore;
+            this.bytes = entries.sizes().total() + (long) entries.count() * WalRecordHeader.BYTES;
+        }
+    }
+
+    /**
+     * Queues an append.
+     *
+     * @param truncateBefore position of the payload before which the log is truncated; negative for
+     *     no truncation
+     */
+    public void append(long write, Entries entries, List<Payload> payloads, int truncateBefore) {
+        enqueue(new WriteRequest(write, WriteRequest.APPEND, entries, payloads, truncateBefore));
+    }
+
+    /** Queues a reset: the log becomes empty and continues after {@code index} and {@code term}. */
+    public void reset(long write, long index, long term) {
+        enqueue(new WriteRequest(write, term, Entries.none(index + 1), List.of(), -1));
+    }
+
+    private void enqueue(WriteRequest request) {
+        queuedBytes.addAndGet(request.bytes);
+        requests.add(request);
+        listener.due(Lane.APPEND);
+    }
+
+    /** Bytes of the appends that are not yet durable. */
+    public long queuedBytes() {
+        return queuedBytes.get();
+    }
+
+    public boolean isQueueFull() {
+        return queuedBytes.get() > limits.queueBytesMax();
+    }
+
+    /** Disk bytes used in the active segment. */
+    public long activeBytes() {
+        return activeBytes;
+    }
+
+    /** How long the write in flight has taken so far; 0 if there is none. */
+    public long writeInFlightNanos(long now) {
+        return writeTimer.elapsedNanos(now);
+    }
+
+    /** The ordinal of the last fsynced record. */
+    public long durableOrdinal() {
+        return durableOrdinal;
+    }
+
+    /** The number of the last fsynced append. */
+    public long persistedWrite() {
+        return persistedWrite;
+    }
+
+    public boolean doWork() {
+        if (writing || latch.hasFailed()) {
+            return false;
+        }
+        for (WriteRequest request = requests.poll(); request != null; request = requests.poll()) {
+            taken.add(request);
+        }
+        proving = taken.isEmpty();
+        if (proving && !(unproven && nanoTime.getAsLong() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
+            return false;
+        }
+        encode();
+        if (batch.isEmpty()) {
+            if (awaitsFormatUpgrade() || !rollSegment()) {
+                return false;
+            }
+            encode();
+        }
+        writing = true;
+        writeTimer.start();
+        disk.submit(new Disk.Operation.Write(segment.file, batch.pieces()), this::onWritten);
+        return true;
+    }
+
+    private void encode() {
+        batch.begin(segment, durableOrdinal, chain);
+        encodedBytes = 0;
+        // Record the vote file's sequence number, so that recovery detects a rolled-back vote file
+        // (R7).
+        long vote = votes.durableSequence();
+        if ((proving || vote > recordedVoteSequence)
+                && batch.add(WalRecordType.MARK, vote, bootEpoch, Bytes.EMPTY)) {
+            recordedVoteSequence = vote;
+        }
+        for (WriteRequest request = taken.peek(); request != null; request = taken.peek()) {
+            if (!tryEncode(request)) {
+                return;
+            }
+            taken.remove();
+            encodedWrite = request.write;
+            encodedBytes += request.bytes;
+        }
+    }
+
+    /**
+     * Whether the next request is a reset that must wait until the identity file has format 2. That
+     * format keeps older versions, which do not know RESET, from opening the directory.
+     */
+    private boolean awaitsFormatUpgrade() {
+        WriteRequest next = taken.peek();
+        return next != null
+                && next.resetTerm != WriteRequest.APPEND
+                && !compactor.ensureFormatUpgraded();
+    }
+
+    /** Adds as much of the request to the batch as fits; returns whether all of it did. */
+    private boolean tryEncode(WriteRequest request) {
+        if (request.resetTerm != WriteRequest.APPEND) {
+            long index = request.entries.first() - 1;
+            return !awaitsFormatUpgrade()
+                    && batch.add(WalRecordType.RESET, index, request.resetTerm, Bytes.EMPTY);
+        }
+        long first = request.entries.first();
+        if (request.payloads.isEmpty() && request.truncateBefore == 0) {
+            return batch.add(WalRecordType.TRUNCATE, first - 1, 0, Bytes.EMPTY);
+        }
+        for (; request.next < request.payloads.size(); request.next++) {
+            long index = first + request.next;
+            if (request.truncateBefore == request.next) {
+                if (!batch.add(WalRecordType.TRUNCATE, index - 1, 0, Bytes.EMPTY)) {
+                    return false;
+                }
+                request.truncateBefore = -1;
+            }
+            Payload payload = request.payloads.get(request.next);
+            if (!batch.add(
+                    WalRecordType.of(payload.kind()),
+                    index,
+                    request.entries.term(index),
+                    payload.bytes())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Switches to the preallocated segment; returns false if none is ready. */
+    private boolean rollSegment() {
+        WalSegment next = preallocator.take();
+        if (next == null) {
+            return false;
+        }
+        boundaries.beginSegment(
+                next.number, new ChainPosition(durableOrdinal, chain), segment.usedBytes());
+        segment = next;
+        activeBytes = segment.usedBytes();
+        return true;
+    }
+
+    private void onWritten(@Nullable IOException failure) {
+        writing = false;
+        writeTimer.stop();
+        if (latch.hasFailed()) {
+            return;
+        }
+        if (failure != null) {
+            latch.fail("write or fsync of " + segment.file + " failed", failure);
+            return;
+        }
+        batch.onWritten(entryIndex, boundaries);
+        chain = batch.chain();
+        durableOrdinal = batch.lastOrdinal();
+        unproven = !proving;
+        syncedAtNanos = nanoTime.getAsLong();
+        activeBytes = segment.usedBytes();
+        queuedBytes.addAndGet(-encodedBytes);
+        listener.fsynced(syncedAtNanos - writeTimer.startNanos());
+        if (encodedWrite > persistedWrite) {
+            persistedWrite = encodedWrite;
+            listener.persisted(encodedWrite);
+        }
+        if (compactor.isReadyAfter(persistedWrite)) {
+            listener.due(Lane.PREPARE);
+        }
+        if (!taken.isEmpty() || !requests.isEmpty()) {
+            listener.due(Lane.APPEND);
+        }
+    }
+
+    /**
+     * Whether the last batch was fsynced and nothing on disk proves that yet. Used when closing.
+     */
+    public boolean isUnproven() {
+        return unproven && !latch.hasFailed();
+    }
+}

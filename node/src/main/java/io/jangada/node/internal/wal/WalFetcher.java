@@ -1,0 +1,300 @@
+package io.jangada.node.internal.wal;
+
+import io.jangada.node.internal.disk.FailStopLatch;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FileWindow;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Entries;
+import io.jangada.raft.Sizes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+
+/**
+ * Reads entries that are no longer cached from the segment files and verifies their checksums. Runs
+ * on {@link Lane#FETCH}.
+ *
+ * <p>The queue is concurrent because the Raft thread fills it.
+ */
+public final class WalFetcher {
+    private static final int READ_BYTES = 256 << 10;
+    private static final int RUNS_MAX = 1024;
+
+    private final Disk disk;
+    private final StorageId storageId;
+    private final FailStopLatch latch;
+    private final Journal.Listener listener;
+    private final WalEntryIndex entryIndex;
+    private final RepairFiles repairs;
+    private final ArrayBlockingQueue<Request> requests;
+    private ByteBuffer chunk = ByteBuffer.allocateDirect(READ_BYTES);
+    private boolean reading;
+    private int requestedBytes;
+
+    public WalFetcher(
+            Disk disk,
+            StorageId storageId,
+            FailStopLatch latch,
+            Journal.Listener listener,
+            WalEntryIndex entryIndex,
+            RepairFiles repairs,
+            int requestsMax) {
+        this.repairs = repairs;
+        this.disk = disk;
+        this.storageId = storageId;
+        this.latch = latch;
+        this.listener = listener;
+        this.entryIndex = entryIndex;
+        this.requests = new ArrayBlockingQueue<>(requestsMax);
+    }
+
+    /** The requested range, and the entries read so far. */
+    public static final class Request {
+        final long first;
+        final long last;
+        final long bytesMax;
+        final Journal.Fetched done;
+        private final List<Payload> payloads = new ArrayList<>();
+        private final List<Long> terms = new ArrayList<>();
+        private long bytes;
+
+        public Request(long first, long last, long bytesMax, Journal.Fetched done) {
+            this.first = first;
+            this.last = last;
+            this.bytesMax = bytesMax;
+            this.done = done;
+        }
+
+        private long next() {
+            return first + payloads.size();
+        }
+
+        private boolean wants(int size) {
+            return next() <= last && (payloads.isEmpty() || bytes + size <= bytesMax);
+        }
+
+        private void add(long term, Payload payload) {
+            terms.add(term);
+            payloads.add(payload);
+            bytes += payload.size();
+        }
+
+        private void finish() {
+            long[] found = terms.stream().mapToLong(Long::longValue).toArray();
+            int[] sizes = payloads.stream().mapToInt(Payload::size).toArray();
+            done.fetched(Entries.of(first, found, Sizes.of(sizes)), payloads);
+        }
+    }
+
+    public boolean fetch(Request request) {
+        boolean accepted = requests.offer(request);
+        listener.due(Lane.FETCH);
+        return accepted;
+    }
+
+    public boolean doWork() {
+        if (reading || latch.hasFailed()) {
+            return false;
+        }
+        Request request = requests.poll();
+        if (request == null) {
+            return false;
+        }
+        List<WalEntryIndex.Run> runs = entryIndex.runs(request.first, RUNS_MAX);
+        if (runs.isEmpty()) {
+            request.finish();
+            return true;
+        }
+        read(request, runs, runs.getFirst().offset(), READ_BYTES);
+        return true;
+    }
+
+    private void read(Request request, List<WalEntryIndex.Run> runs, int offset, int bytes) {
+        if (bytes > chunk.capacity()) {
+            chunk = ByteBuffer.allocateDirect(bytes);
+        }
+        chunk.clear().limit(bytes);
+        requestedBytes = bytes;
+        reading = true;
+        disk.submit(
+                new Disk.Operation.Read(
+                        FileLayout.segmentFile(runs.getFirst().number()), offset, chunk),
+                failure -> onRead(request, runs, offset, failure));
+    }
+
+    private void onRead(
+            Request request,
+            List<WalEntryIndex.Run> runs,
+            int offset,
+            @Nullable IOException failure) {
+        reading = false;
+        if (latch.hasFailed()) {
+            return;
+        }
+        if (entryIndex.isCompacted(runs.getFirst().number())) {
+            request.finish(); // compacted while it was read
+            listener.due(Lane.FETCH);
+            return;
+        }
+        String file = FileLayout.segmentFile(runs.getFirst().number());
+        if (failure != null) {
+            String what = "read of " + file + " at offset " + offset + " failed";
+            salvage(request, runs.getFirst(), () -> latch.fail(what, failure));
+            return;
+        }
+        chunk.flip();
+        ParseStop stop = parse(request, runs, offset);
+        if (request.payloads.isEmpty() && stop.reason != StopReason.ENOUGH) {
+            if (stop.reason == StopReason.PLACEHOLDER) {
+                salvage(request, runs.getFirst(), () -> {}); // Recovery has reported it.
+                return;
+            }
+            if (stop.reason == StopReason.CORRUPT || isAtEndOfFile()) {
+                String what =
+                        "%s at offset %d: entry %d is corrupt"
+                                .formatted(file, stop.offset, request.first);
+                salvage(
+                        request,
+                        runs.getFirst(),
+                        () -> latch.fail(what, new IOException("checksum mismatch")));
+                return;
+            }
+            read(request, runs, stop.offset, stop.bytes);
+            return;
+        }
+        request.finish();
+        listener.due(Lane.FETCH);
+    }
+
+    /**
+     * Ends a request whose first run cannot be read as a whole. It takes each entry from its own
+     * record or from its repaired copy, and reports the damage if the first entry has neither.
+     */
+    private void salvage(Request request, WalEntryIndex.Run run, Runnable ifNotRepaired) {
+        NavigableMap<Long, RepairFiles.Entry> intact = readIntactEntries(run);
+        while (request.next() <= Math.min(run.last(), request.last)) {
+            RepairFiles.Entry entry = intact.get(request.next());
+            entry = entry == null ? repairs.read(request.next(), false) : entry;
+            if (entry == null || !request.wants(entry.payload().size())) {
+                break;
+            }
+            request.add(entry.term(), entry.payload());
+        }
+        if (request.payloads.isEmpty() && !entryIndex.isCompacted(run.number())) {
+            Long nextIntact = intact.higherKey(request.first);
+            long last = nextIntact == null ? run.last() : nextIntact - 1;
+            if (!listener.damaged(request.first, last, run.describe())) {
+                ifNotRepaired.run();
+            }
+        }
+        if (!latch.hasFailed()) {
+            request.finish();
+            listener.due(Lane.FETCH);
+        }
+    }
+
+    private NavigableMap<Long, RepairFiles.Entry> readIntactEntries(WalEntryIndex.Run run) {
+        NavigableMap<Long, RepairFiles.Entry> intact = new TreeMap<>();
+        FileWindow window;
+        try {
+            String file = FileLayout.segmentFile(run.number());
+            window = FileWindow.cached(disk, file, 2 * WalEntryIndex.RUN_BYTES_MAX);
+        } catch (IOException unreadable) {
+            return intact;
+        }
+        for (WalRecordHeader header : WalRunReader.intactEntries(window, run, storageId)) {
+            // The window may have moved on, so the payload is verified again before it is copied.
+            Payload.Kind kind = header.type().kind();
+            if (kind != null && WalRunReader.hasIntactPayload(window, header)) {
+                Payload payload = new Payload(kind, WalRunReader.payload(window, header));
+                intact.put(header.index(), new RepairFiles.Entry(header.term(), payload));
+            }
+        }
+        return intact;
+    }
+
+    /** Whether the last read hit the end of the file. */
+    private boolean isAtEndOfFile() {
+        return chunk.limit() < requestedBytes;
+    }
+
+    private enum StopReason {
+        ENOUGH,
+        END_OF_BUFFER,
+        /** The record stands for an entry of a corrupt last batch. */
+        PLACEHOLDER,
+        CORRUPT
+    }
+
+    /** Where parsing stopped, and how many bytes must be read from there to continue. */
+    private record ParseStop(StopReason reason, int offset, int bytes) {}
+
+    private ParseStop parse(Request request, List<WalEntryIndex.Run> runs, int start) {
+        long number = runs.getFirst().number();
+        for (WalEntryIndex.Run run : runs) {
+            if (run.number() != number) {
+                break;
+            }
+            int offset = Math.max(run.offset(), start);
+            WalRecordHeader header;
+            do {
+                if (offset - start + WalRecordHeader.BYTES > chunk.limit()) {
+                    return new ParseStop(StopReason.END_OF_BUFFER, offset, READ_BYTES);
+                }
+                header = WalRecordHeader.read(chunk, offset - start, offset, storageId, number);
+                if (header == null) {
+                    return new ParseStop(StopReason.CORRUPT, offset, 0);
+                }
+                ParseStop stop = collect(request, header, start);
+                if (stop != null) {
+                    return stop;
+                }
+                offset = header.end();
+            } while (header.index() < run.last());
+        }
+        return new ParseStop(StopReason.ENOUGH, start, 0);
+    }
+
+    /**
+     * Adds the record to the request if it belongs there; returns null if parsing should continue.
+     */
+    private @Nullable ParseStop collect(Request request, WalRecordHeader header, int start) {
+        if (header.index() < request.first) {
+            return null;
+        }
+        if (header.index() != request.next()) {
+            return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
+        }
+        Payload.Kind kind = header.type().kind();
+        if (kind == null) {
+            return new ParseStop(StopReason.PLACEHOLDER, header.offset(), 0);
+        }
+        if (!request.wants(header.length())) {
+            return new ParseStop(StopReason.ENOUGH, header.offset(), 0);
+        }
+        int total = WalRecordHeader.recordBytes(header.length());
+        int at = header.payloadOffset() - start;
+        if (at - WalRecordHeader.BYTES + total > chunk.limit()) {
+            return new ParseStop(
+                    StopReason.END_OF_BUFFER, header.offset(), Math.max(total, READ_BYTES));
+        }
+        if (FileLayout.crc(chunk, at, header.length()) != chunk.getInt(at + header.length())) {
+            return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
+        }
+        Bytes bytes = Bytes.copyOf(chunk.slice(at, header.length()));
+        request.add(header.term(), new Payload(kind, bytes));
+        return null;
+    }
+}

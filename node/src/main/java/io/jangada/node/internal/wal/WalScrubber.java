@@ -1,0 +1,136 @@
+package io.jangada.node.internal.wal;
+
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FileWindow;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.ScrubPolicy;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads the entries of the write-ahead log back from the storage device, at a limited rate, and
+ * reports those that are damaged (R18). Runs on {@link Lane#PREPARE}, which also deletes the files.
+ *
+ * <p>The volatile fields are written or read by other threads.
+ */
+public final class WalScrubber {
+    private static final int STEP_BYTES = 256 << 10;
+    private static final int RUNS_MAX = 256;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** The lane is woken twice a second, so it may catch up for this long. */
+    private static final long BURST_NANOS = 1_000_000_000L;
+
+    private final Disk disk;
+    private final StorageId storageId;
+    private final WalEntryIndex entryIndex;
+    private final RepairFiles repairs;
+    private final Journal.Listener listener;
+    private final LongSupplier nanoTime;
+
+    private volatile ScrubPolicy policy = ScrubPolicy.OFF;
+    private volatile long bytesRead;
+    private volatile long passes;
+
+    private boolean inPass;
+    private long passEndedNanos;
+    private long nextStepNanos;
+    private long nextIndex;
+
+    /** A pass ends at the entry that was the last one when it began. */
+    private long lastIndex;
+
+    public WalScrubber(
+            Disk disk, OpenedWal opened, Journal.Listener listener, LongSupplier nanoTime) {
+        this.disk = disk;
+        this.storageId = opened.storageId();
+        this.entryIndex = opened.entryIndex();
+        this.repairs = opened.repairs();
+        this.listener = listener;
+        this.nanoTime = nanoTime;
+        this.passEndedNanos = nanoTime.getAsLong(); // Recovery has just read everything.
+    }
+
+    public void setPolicy(ScrubPolicy next) {
+        policy = next;
+    }
+
+    public long bytesRead() {
+        return bytesRead;
+    }
+
+    public long passes() {
+        return passes;
+    }
+
+    public boolean doWork() {
+        ScrubPolicy current = policy;
+        if (current.interval().isZero()) {
+            return false;
+        }
+        long now = nanoTime.getAsLong();
+        if (!inPass && now - passEndedNanos >= current.interval().toNanos()) {
+            inPass = true;
+            nextIndex = 0;
+            lastIndex = entryIndex.lastIndex();
+            nextStepNanos = now;
+        }
+        if (!inPass || now - nextStepNanos < 0) {
+            return false;
+        }
+        nextIndex = Math.max(nextIndex, entryIndex.firstIndex());
+        List<WalEntryIndex.Run> runs = entryIndex.runs(nextIndex, RUNS_MAX);
+        if (runs.isEmpty() || nextIndex > lastIndex) {
+            inPass = false;
+            passEndedNanos = now;
+            passes = passes() + 1;
+            return false;
+        }
+        long bytes = scrub(runs);
+        bytesRead = bytesRead() + bytes;
+        long costNanos = (long) (bytes * NANOS_PER_SECOND / current.bytesPerSecond());
+        nextStepNanos = now - Math.min(now - nextStepNanos, BURST_NANOS) + costNanos;
+        return true;
+    }
+
+    /** Checks the first of {@code runs} and those close behind it; returns the bytes read. */
+    private long scrub(List<WalEntryIndex.Run> runs) {
+        WalEntryIndex.Run first = runs.getFirst();
+        FileWindow window;
+        try {
+            window = FileWindow.uncached(disk, FileLayout.segmentFile(first.number()), STEP_BYTES);
+        } catch (IOException unreadable) {
+            check(first, List.of());
+            return FileLayout.BLOCK;
+        }
+        for (WalEntryIndex.Run run : runs) {
+            if (run.number() != first.number()
+                    || run.offset() - first.offset() > STEP_BYTES - WalEntryIndex.RUN_BYTES_MAX) {
+                break;
+            }
+            check(run, WalRunReader.intactEntries(window, run, storageId));
+        }
+        return Math.max(window.bytesRead(), FileLayout.BLOCK);
+    }
+
+    private void check(WalEntryIndex.Run run, List<WalRecordHeader> intact) {
+        int next = 0;
+        long damagedFrom = run.first();
+        for (long index = run.first(); index <= run.last() + 1; index++) {
+            boolean inSegment = next < intact.size() && intact.get(next).index() == index;
+            next += inSegment ? 1 : 0;
+            if (inSegment || index > run.last() || repairs.read(index, true) != null) {
+                if (damagedFrom < index) {
+                    boolean unused = listener.damaged(damagedFrom, index - 1, run.describe());
+                }
+                damagedFrom = index + 1;
+            }
+        }
+        nextIndex = run.last() + 1;
+    }
+}

@@ -1,0 +1,66 @@
+package io.jangada.node.internal.wal;
+
+import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.storage.Disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * One segment file of the write-ahead log: its geometry and write offsets. Owned by the thread that
+ * appends to it.
+ */
+public final class WalSegment {
+    public final long number;
+    public final String file;
+    public final int bytes;
+    final int identifierBytes;
+
+    /** Where the next batch's records and identifiers go. */
+    int recordsAt;
+
+    int identifiersAt = FileLayout.BLOCK;
+
+    public WalSegment(long number, int bytes, int identifierBytes) {
+        this(FileLayout.segmentFile(number), number, bytes, identifierBytes);
+    }
+
+    /** A segment whose file may have been renamed. */
+    public WalSegment(String file, long number, int bytes, int identifierBytes) {
+        this.number = number;
+        this.file = file;
+        this.bytes = bytes;
+        this.identifierBytes = identifierBytes;
+        this.recordsAt = recordsStart();
+    }
+
+    public boolean hasSameGeometry(WalSegment other) {
+        return bytes == other.bytes && identifierBytes == other.identifierBytes;
+    }
+
+    public int recordsStart() {
+        return FileLayout.BLOCK + identifierBytes;
+    }
+
+    /** The disk bytes in use. */
+    long usedBytes() {
+        return (long) recordsAt - recordsStart() + identifiersAt;
+    }
+
+    /**
+     * Creates the segment under the temporary name {@code temporary}, zero-filled except for its
+     * header, and fsyncs it.
+     */
+    public void create(Disk disk, String temporary, StorageId storageId) throws IOException {
+        disk.create(temporary, bytes);
+        ByteBuffer body = ByteBuffer.allocate(8).putInt(bytes).putInt(identifierBytes).flip();
+        DualCopyFile.Contents header =
+                new DualCopyFile.Contents(
+                        MetadataBlock.Kind.SEGMENT, FileLayout.VERSION, storageId, number, body);
+        disk.write(temporary, 0, header.block(0).encode());
+        disk.force(temporary);
+    }
+}

@@ -1,7 +1,0 @@
-package io.jangada.node.storage;
-
-/**
- * The ids that tie blocks, records and snapshot chunks to one member's directory. {@code group} is
- * the Raft group, which is always 0 on disk.
- */
-record StorageId(long clusterId, long incarnation, int group) {}

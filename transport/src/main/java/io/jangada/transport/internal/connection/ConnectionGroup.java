@@ -1,0 +1,82 @@
+package io.jangada.transport.internal.connection;
+
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Address;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+
+/**
+ * The outbound connections of one type to all peers. They share an event loop, so that one wake-up
+ * sends to all of them.
+ */
+public final class ConnectionGroup {
+    private final Function<ServerId, OutboundConnection> factory;
+    private final Executor loop;
+    // Replaced under the lock of the transport, read by every sender.
+    private volatile SortedMap<ServerId, OutboundConnection> connections = new TreeMap<>();
+
+    /** The factory must create connections that run on {@code loop}. */
+    public ConnectionGroup(Function<ServerId, OutboundConnection> factory, Executor loop) {
+        this.factory = factory;
+        this.loop = loop;
+    }
+
+    public @Nullable OutboundConnection get(ServerId peer) {
+        return connections.get(peer);
+    }
+
+    /**
+     * Connects to exactly these peers at these addresses, and closes all other connections. Calls
+     * must not overlap.
+     */
+    public void updatePeers(SortedMap<ServerId, List<Address>> peers) {
+        TreeMap<ServerId, OutboundConnection> next = new TreeMap<>();
+        peers.forEach((peer, addresses) -> {
+            OutboundConnection connection = connections.get(peer);
+            if (connection == null) {
+                connection = factory.apply(peer);
+            }
+            connection.updateAddresses(addresses);
+            next.put(peer, connection);
+        });
+        SortedMap<ServerId, OutboundConnection> before = connections;
+        connections = next;
+        before.forEach((peer, connection) -> {
+            if (!next.containsKey(peer)) {
+                connection.close();
+            }
+        });
+    }
+
+    /** Wakes the event loop if any connection has queued frames and no drain scheduled. */
+    public void flush() {
+        boolean needsDrain = false;
+        for (OutboundConnection connection : connections.values()) {
+            needsDrain |= connection.flush();
+        }
+        if (needsDrain) {
+            try {
+                loop.execute(this::drain);
+            } catch (RejectedExecutionException ignored) {
+                // The transport was closed meanwhile.
+            }
+        }
+    }
+
+    private void drain() {
+        for (OutboundConnection connection : connections.values()) {
+            connection.drain();
+        }
+    }
+
+    public void close() {
+        connections.values().forEach(OutboundConnection::close);
+    }
+}

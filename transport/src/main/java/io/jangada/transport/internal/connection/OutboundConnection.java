@@ -1,0 +1,526 @@
+package io.jangada.transport.internal.connection;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.jangada.node.Frame;
+import io.jangada.node.Transport.Receiver;
+import io.jangada.node.boot.Ruling;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.EncodedFrame;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.PeerMessages;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.handshake.BootExchange;
+import io.jangada.transport.internal.handshake.HandshakeErrors;
+import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.HostResolver;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * The outbound connection of one type to one peer. It connects, sends the hello, drains its queue
+ * into the stream, and reconnects with backoff.
+ *
+ * <p>One event loop owns its state. Other threads only add frames to the {@link SendQueue}.
+ */
+public final class OutboundConnection {
+    private static final Logger LOG = System.getLogger(OutboundConnection.class.getName());
+
+    /** The interval between measurements of the round-trip time. */
+    private static final long ROUND_TRIP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final TransportSettings settings;
+    private final TransportLimits limits;
+    private final ServerId peer;
+    private final ConnectionType type;
+    private final HelloExchange helloExchange;
+    private final Receiver receiver;
+    private final PeerCounters counters;
+    private final RateLimitedLog warnings;
+    private final PeerSockets sockets;
+    private final ScheduledExecutorService loop;
+    private final SendQueue queue;
+
+    private List<Address> addresses = List.of();
+    private @Nullable Attempt attempt;
+    private @Nullable Future<?> reconnect;
+    private int attempts;
+    private int consecutiveFailures;
+    private boolean closed;
+
+    // Read by every sender.
+    private volatile boolean refused;
+
+    public OutboundConnection(
+            TransportSettings settings,
+            ServerId peer,
+            ConnectionType type,
+            HelloExchange helloExchange,
+            Receiver receiver,
+            PeerCounters counters,
+            RateLimitedLog warnings,
+            PeerSockets sockets,
+            ScheduledExecutorService loop) {
+        this.settings = settings;
+        this.limits = settings.limits();
+        this.peer = peer;
+        this.type = type;
+        this.helloExchange = helloExchange;
+        this.receiver = receiver;
+        this.counters = counters;
+        this.warnings = warnings;
+        this.sockets = sockets;
+        this.loop = loop;
+        this.queue = new SendQueue(limits);
+    }
+
+    /** Queues a frame, and returns false if it was dropped. May be called on any thread. */
+    public boolean send(Frame frame) {
+        boolean queued =
+                queue.isOpen() && checkPayloadCount(frame) && offer(EncodedFrame.of(frame));
+        if (!queued) {
+            counters.droppedFrames.increment();
+        }
+        return queued;
+    }
+
+    /**
+     * Returns true if frames are queued and no drain is scheduled; the caller must then schedule
+     * one. May be called on any thread.
+     */
+    boolean flush() {
+        return queue.flush();
+    }
+
+    private boolean checkPayloadCount(Frame frame) {
+        boolean fits = frame.payloads().size() <= limits.batchPayloadsMax();
+        if (!fits) {
+            warnings.warn(
+                    "dropped a frame for peer "
+                            + peer
+                            + ": it has "
+                            + frame.payloads().size()
+                            + " payloads, and the limit is "
+                            + limits.batchPayloadsMax());
+        }
+        return fits;
+    }
+
+    private boolean offer(EncodedFrame encoded) {
+        if (encoded.bytes() > limits.frameBytesMax()) {
+            warnings.warn(
+                    "dropped a frame for peer "
+                            + peer
+                            + ": it has "
+                            + encoded.bytes()
+                            + " bytes, and the limit is "
+                            + limits.frameBytesMax());
+            return false;
+        }
+        return switch (queue.offer(encoded)) {
+            case QUEUED -> true;
+            case NEEDS_DRAIN -> runOnLoop(this::drain);
+            case DROPPED -> false;
+        };
+    }
+
+    /**
+     * Sends an RPC. The callback gets null if no response arrives in time. May be called on any
+     * thread.
+     */
+    public void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {
+        boolean submitted =
+                runOnLoop(() -> {
+                    Attempt current = attempt;
+                    if (current == null || !current.accepted) {
+                        callback.accept(null);
+                    } else {
+                        current.ask(request, timeoutNanos, callback);
+                    }
+                });
+        if (!submitted) {
+            callback.accept(null);
+        }
+    }
+
+    /**
+     * Whether the peer refused the last hello, as a peer does that does not know this connection
+     * type.
+     */
+    public boolean isRefused() {
+        return refused;
+    }
+
+    public long queuedBytes() {
+        return queue.queuedBytes();
+    }
+
+    /**
+     * Sets the peer's addresses, which are tried in turn. Reconnects if the current address is no
+     * longer among them.
+     */
+    void updateAddresses(List<Address> next) {
+        runOnLoop(() -> {
+            boolean first = addresses.isEmpty();
+            addresses = next;
+            if (first) {
+                connect();
+            } else if (attempt != null && !next.contains(attempt.address)) {
+                attempt.call.cancel("the peer's address has changed", null);
+            }
+        });
+    }
+
+    /**
+     * Ends the delay that follows a refusal, and any delay of a member that may be waiting for this
+     * peer to found the cluster. May be called on any thread.
+     */
+    public void reconnectEarly() {
+        runOnLoop(() -> {
+            boolean urgent = refused || helloExchange.founding().hasEmptyLog();
+            if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
+                connect();
+            }
+        });
+    }
+
+    /** Closes the connection permanently. */
+    void close() {
+        queue.close();
+        runOnLoop(() -> {
+            closed = true;
+            Attempt last = attempt;
+            if (last != null) {
+                // Shut down now: the event loop may be gone by the time the call ends.
+                last.call.cancel("this member closed the connection", null);
+                last.channel.shutdownNow();
+            }
+        });
+    }
+
+    private boolean runOnLoop(Runnable task) {
+        try {
+            if (sockets.isInEventLoop(loop)) {
+                task.run();
+            } else {
+                loop.execute(task);
+            }
+            return true;
+        } catch (RejectedExecutionException ignored) {
+            // The transport was closed meanwhile.
+            return false;
+        }
+    }
+
+    /** Call it only from the event loop, which therefore cannot have terminated. */
+    private void schedule(Runnable task, long delayNanos) {
+        var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void connect() {
+        if (closed) {
+            return;
+        }
+        Address address = addresses.get(attempts++ % addresses.size());
+        Attempt next;
+        try {
+            next =
+                    new Attempt(
+                            address,
+                            GrpcSockets.peerChannelBuilder(settings, address, sockets, loop)
+                                    .build());
+        } catch (RuntimeException e) {
+            LOG.log(Level.WARNING, "cannot connect to peer " + peer + " at " + address, e);
+            if (type == ConnectionType.CONTROL) {
+                helloExchange.founding().onUnreachable(peer, 0);
+            }
+            schedule(this::connect, jittered(backoff(limits, consecutiveFailures++)));
+            return;
+        }
+        attempt = next;
+        next.call.start(
+                next, helloExchange.helloHeaders(peer, type, receiver.electionTimeoutMillis()));
+        next.call.request(1);
+        schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
+    }
+
+    /** Sends queued frames for as long as gRPC's flow control allows. Runs on the event loop. */
+    void drain() {
+        Attempt current = attempt;
+        if (current == null || !current.accepted) {
+            return;
+        }
+        // If gRPC is not ready, the drain stays scheduled and onReady resumes it.
+        boolean more = true;
+        while (more && current.call.isReady()) {
+            SendQueue.PolledBatch polled = queue.pollBatch();
+            more = polled.more();
+            if (polled.batch().isEmpty()) {
+                return;
+            }
+            counters.sentFrames.add(polled.batch().size());
+            counters.sentBytes.add(PeerProtocol.BATCH_HEADER_BYTES + polled.bytes());
+            current.call.sendMessage(
+                    new FrameBatch.Outgoing(settings.self(), polled.batch(), polled.bytes()));
+        }
+    }
+
+    private void onAccepted(Attempt current) {
+        if (current != attempt || current.accepted || current.timedOut || closed) {
+            return;
+        }
+        current.accepted = true;
+        refused = false;
+        helloExchange.boots().onAccepted(peer);
+        queue.open(); // before the peer counts as connected
+        drain();
+        if (type.carriesRaftMessages()) {
+            counters.activeOut.incrementAndGet();
+        }
+        LOG.log(Level.INFO, "connected to peer {0} at {1}, {2}", peer, current, type);
+        if (type == ConnectionType.CONTROL) {
+            measureRoundTrip(current);
+            helloExchange.founding().onAccepted(peer);
+        }
+    }
+
+    /** Measures the round-trip time with an empty RPC, repeatedly while this attempt is current. */
+    private void measureRoundTrip(Attempt current) {
+        if (current != attempt || closed) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        current.ask(
+                Bytes.EMPTY,
+                ROUND_TRIP_INTERVAL_NANOS,
+                response -> {
+                    if (response != null) {
+                        counters.roundTripListener.accept(System.nanoTime() - startNanos);
+                    }
+                });
+        schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
+    }
+
+    private void onClosed(Attempt current, Status status, Metadata trailers) {
+        if (current != attempt) {
+            return;
+        }
+        attempt = null;
+        current.channel.shutdownNow();
+        counters.droppedFrames.add(queue.close());
+        boolean mayHaveLostFrames = current.accepted && type.carriesRaftMessages();
+        if (mayHaveLostFrames) {
+            counters.activeOut.decrementAndGet();
+        }
+        if (closed) {
+            return;
+        }
+        counters.failures.increment();
+        refused = status.getCode() == Status.Code.FAILED_PRECONDITION;
+        logFailure(current, status);
+        if (current.wasStable()) {
+            consecutiveFailures = 0;
+        }
+        Duration wait = refused ? limits.backoffRefused() : backoff(limits, consecutiveFailures++);
+        reconnect = loop.schedule(this::connect, jittered(wait), TimeUnit.NANOSECONDS);
+        if (mayHaveLostFrames) {
+            receiver.lost(peer);
+        }
+        if (type == ConnectionType.CONTROL) {
+            reportToFoundingGuard(current, status, trailers);
+        }
+        Ruling ruling = BootExchange.rulingOf(trailers);
+        if (ruling != null) {
+            helloExchange.onRuling(peer, current.address, ruling, receiver);
+        }
+        if (refused) {
+            String description = String.valueOf(status.getDescription());
+            boolean removed = trailers.containsKey(HelloExchange.REMOVED_TRAILER);
+            helloExchange.onRefused(peer, current.address, description, removed, receiver);
+        }
+    }
+
+    private void reportToFoundingGuard(Attempt ended, Status status, Metadata trailers) {
+        if (!refused) {
+            helloExchange.founding().onUnreachable(peer, System.nanoTime() - ended.startNanos);
+        } else if (helloExchange.isCredible(peer, ended.address)) {
+            helloExchange
+                    .founding()
+                    .onRefused(peer, String.valueOf(status.getDescription()), trailers);
+        } else {
+            helloExchange
+                    .founding()
+                    .onRefusedByUnlistedPeer(peer, String.valueOf(status.getDescription()));
+        }
+    }
+
+    /** Netty's codec may have wrapped the error. */
+    private static boolean isOutOfMemory(@Nullable Throwable cause) {
+        return cause instanceof OutOfMemoryError
+                || (cause != null && cause.getCause() instanceof OutOfMemoryError);
+    }
+
+    /** gRPC describes every failure of a socket or a TLS handshake as "io exception". */
+    private static String describe(Status status) {
+        return status.getCause() instanceof IOException cause && cause.getMessage() != null
+                ? cause.getMessage()
+                : String.valueOf(status.getDescription());
+    }
+
+    private void logFailure(Attempt current, Status status) {
+        String reason =
+                HostResolver.isUnknownHost(status)
+                        ? HostResolver.describeUnknownHost(current.address)
+                        : RateLimitedLog.sanitize(describe(status));
+        String where = peer + " at " + current + ", " + type + ": ";
+        if (isOutOfMemory(status.getCause())) {
+            // gRPC has swallowed the error. Logging it as the cause makes a server stop.
+            LOG.log(
+                    Level.ERROR,
+                    "out of memory on the connection to peer " + where + reason,
+                    status.getCause());
+        } else if (status.getCause() instanceof LinkageError unlinked) {
+            warnings.warn(GrpcVersions.describe(unlinked));
+        } else if (refused) {
+            warnOfLastingFailure(
+                    reason, "refused by peer " + where + HandshakeErrors.forRefused(reason));
+        } else if (current.accepted) {
+            LOG.log(Level.INFO, "lost the connection to peer " + where + reason);
+        } else if (isUntrustedCertificate(status)) {
+            warnOfLastingFailure(
+                    reason,
+                    "cannot connect to peer "
+                            + where
+                            + reason
+                            + "; check that peer's certificate, and the CA that this member"
+                            + " trusts");
+        } else if (consecutiveFailures == 0) {
+            LOG.log(Level.INFO, "cannot connect to peer " + where + reason);
+        }
+    }
+
+    private static boolean isUntrustedCertificate(Status status) {
+        return status.getCause() instanceof SSLHandshakeException failure
+                && failure.getCause() instanceof CertificateException;
+    }
+
+    /** All connections to the peer fail alike, so one line stands for them. */
+    private void warnOfLastingFailure(String reason, String line) {
+        if (warnings.tryReport(peer + ": " + reason)) {
+            LOG.log(Level.WARNING, line);
+        }
+    }
+
+    /**
+     * The delay before reconnecting, which doubles with each consecutive failure up to the maximum.
+     */
+    public static Duration backoff(TransportLimits limits, int failures) {
+        Duration wait = limits.backoffMin().multipliedBy(1L << Math.min(failures, 16));
+        return wait.compareTo(limits.backoffMax()) < 0 ? wait : limits.backoffMax();
+    }
+
+    /**
+     * Returns a random delay between half of {@code wait} and all of it, so that members do not
+     * reconnect in lockstep.
+     */
+    private static long jittered(Duration wait) {
+        long nanos = wait.toNanos();
+        return nanos / 2 + ThreadLocalRandom.current().nextLong(nanos / 2 + 1);
+    }
+
+    /** One connection attempt, and the stream that it opens if it succeeds. */
+    private final class Attempt extends ClientCall.Listener<FrameBatch> {
+        private final Address address;
+        private final ManagedChannel channel;
+        private final ClientCall<FrameBatch, FrameBatch> call;
+        private final long startNanos = System.nanoTime();
+        private boolean accepted;
+        private boolean timedOut;
+
+        Attempt(Address address, ManagedChannel channel) {
+            this.address = address;
+            this.channel = channel;
+            this.call = channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
+        }
+
+        /** Whether the connection lasted long enough to reset the backoff. */
+        boolean wasStable() {
+            return accepted && System.nanoTime() - startNanos > limits.backoffMax().toNanos();
+        }
+
+        @Override
+        public String toString() {
+            return address.toString();
+        }
+
+        void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {
+            Channel withHello =
+                    ClientInterceptors.intercept(
+                            channel,
+                            MetadataUtils.newAttachHeadersInterceptor(
+                                    helloExchange.helloHeaders(
+                                            peer, type, receiver.electionTimeoutMillis())));
+            CallOptions options =
+                    CallOptions.DEFAULT
+                            .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                            .withMaxInboundMessageSize(PeerProtocol.messageBytesMax(limits));
+            ClientCalls.asyncUnaryCall(
+                    withHello.newCall(PeerProtocol.ASK, options),
+                    PeerMessages.encodeContent(request),
+                    new AskResponseObserver(callback));
+        }
+
+        void onConnectTimeout() {
+            if (this == attempt && !accepted) {
+                timedOut = true;
+                call.cancel("the peer did not respond to the hello in time", null);
+            }
+        }
+
+        @Override
+        public void onHeaders(Metadata headers) {
+            runOnLoop(() -> onAccepted(this));
+        }
+
+        @Override
+        public void onReady() {
+            runOnLoop(OutboundConnection.this::drain);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            runOnLoop(() -> onClosed(this, status, trailers));
+        }
+    }
+}

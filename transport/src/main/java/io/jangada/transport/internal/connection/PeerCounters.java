@@ -1,0 +1,54 @@
+package io.jangada.transport.internal.connection;
+
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Traffic;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
+
+/**
+ * The traffic counters of one peer. They are adders because the sending thread and all of the
+ * peer's connections update them.
+ */
+public final class PeerCounters {
+    final LongAdder sentFrames = new LongAdder();
+    final LongAdder sentBytes = new LongAdder();
+    final LongAdder droppedFrames = new LongAdder();
+    final LongAdder receivedFrames = new LongAdder();
+    final LongAdder receivedBytes = new LongAdder();
+    final LongAdder refusedFrames = new LongAdder();
+    final LongAdder failures = new LongAdder();
+    final AtomicInteger activeOut = new AtomicInteger();
+    final AtomicInteger activeIn = new AtomicInteger();
+
+    /**
+     * When the newest inbound control or append stream was accepted, from {@link System#nanoTime}.
+     */
+    volatile long lastHelloNanos;
+
+    /** Receives each measured round-trip time, in nanoseconds. */
+    final LongConsumer roundTripListener;
+
+    public PeerCounters(LongConsumer roundTripListener) {
+        this.roundTripListener = roundTripListener;
+    }
+
+    /** See {@link io.jangada.node.Transport#electionTimeoutMillis}. */
+    public volatile long electionTimeoutMillis = Long.MAX_VALUE;
+
+    public Traffic toTraffic(ServerId peer) {
+        return new Traffic(
+                peer,
+                sentFrames.sum(),
+                sentBytes.sum(),
+                droppedFrames.sum(),
+                receivedFrames.sum(),
+                receivedBytes.sum(),
+                refusedFrames.sum(),
+                failures.sum(),
+                activeOut.get(),
+                activeIn.get(),
+                lastHelloNanos);
+    }
+}

@@ -1,0 +1,129 @@
+package io.jangada.transport.internal.connection;
+
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.codec.EncodedFrame;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The queue of frames for one outbound connection, bounded in bytes and in count.
+ *
+ * <p>The driver thread adds frames and the connection's event loop removes them. Neither holds the
+ * lock for longer than one batch.
+ */
+final class SendQueue {
+    /**
+     * At this many queued frames the event loop is woken without waiting for the sender's flush.
+     */
+    static final int AUTO_FLUSH_FRAMES = 256;
+
+    private final TransportLimits limits;
+    private final ArrayDeque<EncodedFrame> frames = new ArrayDeque<>();
+    private long queuedBytes;
+    // Also read without the lock, to avoid encoding a frame that would be dropped.
+    private volatile boolean open;
+    // True while a drain is scheduled or is waiting for the connection to become ready.
+    private boolean drainScheduled;
+
+    SendQueue(TransportLimits limits) {
+        this.limits = limits;
+    }
+
+    enum OfferResult {
+        /** Queued. The next flush, or a drain that is already scheduled, will send it. */
+        QUEUED,
+        /** Queued, and so much is waiting that the caller must schedule a drain now. */
+        NEEDS_DRAIN,
+        /** Dropped, because the queue is full or the connection is down. */
+        DROPPED
+    }
+
+    /**
+     * The frames removed for one gRPC message.
+     *
+     * @param bytes the encoded size of those frames
+     * @param more whether frames remain, so that the drain must continue
+     */
+    record PolledBatch(List<EncodedFrame> batch, long bytes, boolean more) {}
+
+    synchronized OfferResult offer(EncodedFrame encoded) {
+        if (!open
+                || frames.size() >= limits.bufferFramesMax()
+                || (!frames.isEmpty() && queuedBytes + encoded.bytes() > limits.bufferBytesMax())) {
+            return OfferResult.DROPPED;
+        }
+        frames.add(encoded);
+        queuedBytes += encoded.bytes();
+        if (drainScheduled
+                || (frames.size() < AUTO_FLUSH_FRAMES && queuedBytes < limits.batchBytesMax())) {
+            return OfferResult.QUEUED;
+        }
+        drainScheduled = true;
+        return OfferResult.NEEDS_DRAIN;
+    }
+
+    /**
+     * Returns true if frames are queued and no drain is scheduled; the caller must then schedule
+     * one.
+     */
+    synchronized boolean flush() {
+        if (drainScheduled || frames.isEmpty()) {
+            return false;
+        }
+        drainScheduled = true;
+        return true;
+    }
+
+    /** Removes the oldest frames, as many as fit into one gRPC message. */
+    synchronized PolledBatch pollBatch() {
+        List<EncodedFrame> batch =
+                new ArrayList<>(Math.min(frames.size(), limits.batchFramesMax()));
+        long batchBytes = 0;
+        int payloads = 0;
+        while (batch.size() < limits.batchFramesMax()) {
+            EncodedFrame next = frames.peek();
+            if (next == null) {
+                break;
+            }
+            payloads += next.frame().payloads().size();
+            if (batchBytes > 0
+                    && (batchBytes + next.bytes() > limits.batchBytesMax()
+                            || payloads > limits.batchPayloadsMax())) {
+                break;
+            }
+            frames.remove();
+            batch.add(next);
+            batchBytes += next.bytes();
+        }
+        queuedBytes -= batchBytes;
+        drainScheduled = !frames.isEmpty();
+        return new PolledBatch(batch, batchBytes, drainScheduled);
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    synchronized void open() {
+        open = true;
+    }
+
+    /**
+     * Drops all frames, which would be stale by the time of the next connection, and returns their
+     * number.
+     */
+    synchronized int close() {
+        int dropped = frames.size();
+        frames.clear();
+        queuedBytes = 0;
+        open = false;
+        drainScheduled = false;
+        return dropped;
+    }
+
+    synchronized long queuedBytes() {
+        return queuedBytes;
+    }
+}

@@ -1,0 +1,149 @@
+package io.jangada.transport.internal.handshake;
+
+import io.jangada.node.PeerHandshake;
+import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.raft.ServerId;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Turns the description of a refused hello into a log message with the cause and the next step.
+ *
+ * <p>The description travels in the gRPC status and is written from the refusing member's point of
+ * view: "this member" is the one that refuses. The texts are part of the wire protocol, because
+ * members of other releases send and parse them too, so they must not change. The refused member
+ * rewrites them from its own point of view.
+ */
+public final class HandshakeErrors {
+    private static final String DIFFERS = " differs: this member has (.*), the peer says (.*)";
+
+    private static final Pattern INCARNATION =
+            Pattern.compile("incarnation of member (\\p{XDigit}+)" + DIFFERS);
+
+    private static final Pattern OTHER_CLUSTER =
+            Pattern.compile("(?:cluster id|initial cluster)" + DIFFERS);
+
+    /** The description for a caller whose log stems from another founding of this cluster. */
+    static final String OTHER_HISTORY =
+            "the two members have data from different foundings of the cluster";
+
+    private static final Pattern REMOVED_AT =
+            Pattern.compile(".* \\(as of committed index ([0-9]{1,18})\\)");
+
+    /** Both texts are replacement strings for the groups of {@code description}. */
+    private record Kind(Pattern description, String forRefused, String nextStep) {
+        Kind(String description, String forRefused, String nextStep) {
+            this(Pattern.compile(description), forRefused, nextStep);
+        }
+    }
+
+    private static final List<Kind> KINDS =
+            List.of(
+                    new Kind(
+                            "cluster id" + DIFFERS,
+                            "cluster id differs: this member has $2, the peer has $1",
+                            "the two belong to different clusters: check the peer URLs and the data"
+                                    + " directories, and give all members of a new cluster the same"
+                                    + " --initial-cluster and --initial-cluster-token"),
+                    new Kind(
+                            "initial cluster" + DIFFERS,
+                            "initial cluster differs: this member has $2, the peer has $1",
+                            "give all members of a new cluster the same --initial-cluster"),
+                    new Kind(
+                            "protocol version" + DIFFERS,
+                            "protocol version differs: this member has $2, the peer has $1",
+                            "upgrade the member with the lower version"),
+                    new Kind(
+                            INCARNATION,
+                            "the peer knows this member with another data directory"
+                                    + " (incarnation $2, now $3)",
+                            "member $1 has lost its data: start it on its original data directory,"
+                                + " re-admit it with \"jangada member readmit $1\" and restart it,"
+                                + " or remove it (member remove $1) and add it again; "
+                                    + RefusalAdvice.MAJORITY),
+                    new Kind(
+                            "the data directory of member (\\p{XDigit}+) is refused: (.*)",
+                            "this member's data directory is refused: $2",
+                            RefusalAdvice.readmit("$1")),
+                    new Kind(
+                            "member id differs: this member is (.*), the peer looks for (.*)",
+                            "member id differs: this member looks for $2, but the peer is $1",
+                            "member $1 listens at the peer URL of member $2: correct the URL"
+                                    + " (member update), or remove member $2 if it was replaced"),
+                    new Kind(
+                            "member id is unknown: this member knows (.*), the peer says (.*)",
+                            "the peer does not know this member ($2), only [$1]",
+                            "this ends when both have caught up; if it lasts, check that member $2"
+                                    + " is in the member list, with a reachable peer URL"),
+                    new Kind(
+                            "the certificate of (.*) is not for a host where member (.*) is"
+                                    + " reached",
+                            "this member's certificate ($1) is not for the host of its peer URLs",
+                            "give member $2 a peer certificate that names that host, or correct its"
+                                    + " peer URLs (member update)"),
+                    new Kind(
+                            "(member \\p{XDigit}+ is too (?:old|new): .*)",
+                            "$1",
+                            "see docs/upgrade.md"),
+                    new Kind(
+                            "member (\\p{XDigit}+) was removed from the cluster.*",
+                            "the peer reports that this member was removed from the cluster",
+                            "if the member list no longer has $1, stop that member"));
+
+    private HandshakeErrors() {}
+
+    /** Describes the refusal of a removed member. Version 0.4.0 omits the index. */
+    static String removed(ServerId member, long commitIndex) {
+        return "member %s was removed from the cluster (as of committed index %s)"
+                .formatted(member, Long.toString(commitIndex));
+    }
+
+    /** The index that {@link #removed} wrote, or {@link PeerHandshake#NO_INDEX}. */
+    static long removedAt(String description) {
+        Matcher matcher = REMOVED_AT.matcher(description);
+        return matcher.matches() ? Long.parseLong(matcher.group(1)) : PeerHandshake.NO_INDEX;
+    }
+
+    static String otherIncarnation(ServerId member, long known, long claimed) {
+        return "incarnation of member %s differs: this member has %x, the peer says %x"
+                .formatted(member, known, claimed);
+    }
+
+    static boolean isOtherCluster(String description) {
+        return OTHER_CLUSTER.matcher(description).matches();
+    }
+
+    static boolean isOtherHistory(String description) {
+        return description.equals(OTHER_HISTORY);
+    }
+
+    static boolean isOtherIncarnation(String description) {
+        return INCARNATION.matcher(description).matches();
+    }
+
+    /** The message for the log of the member that refuses. */
+    public static String forRefuser(String description) {
+        String line = RateLimitedLog.sanitize(description);
+        for (Kind kind : KINDS) {
+            Matcher matcher = kind.description().matcher(line);
+            if (matcher.matches()) {
+                return matcher.replaceFirst("$0; " + kind.nextStep());
+            }
+        }
+        return line;
+    }
+
+    /** The message for the log of the member that was refused. */
+    public static String forRefused(String description) {
+        String line = RateLimitedLog.sanitize(description);
+        for (Kind kind : KINDS) {
+            Matcher matcher = kind.description().matcher(line);
+            if (matcher.matches()) {
+                return matcher.replaceFirst(kind.forRefused() + "; " + kind.nextStep());
+            }
+        }
+        return "the peer answered \"" + line + "\"";
+    }
+}

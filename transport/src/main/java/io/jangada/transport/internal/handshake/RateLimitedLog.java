@@ -1,0 +1,102 @@
+package io.jangada.transport.internal.handshake;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Logs at most one warning per interval, by default a second, so that a flood of bad input does not
+ * flood the log. It is thread-safe, because all connections share one instance.
+ */
+public final class RateLimitedLog {
+
+    private static final int LINE_CHARACTERS_MAX = 1024;
+    private static final long REPEAT_NANOS = Duration.ofSeconds(10).toNanos();
+    static final int CONDITIONS_MAX = 64;
+
+    private final Logger log;
+    private final Level level;
+    private final long intervalNanos;
+    private final LongSupplier clock;
+
+    /** When each lasting condition was last logged, oldest first. */
+    private final LinkedHashMap<String, Long> conditions = new LinkedHashMap<>();
+
+    private long lastLoggedNanos;
+    private long suppressed;
+
+    public RateLimitedLog(Logger log) {
+        this(log, Level.WARNING, Duration.ofSeconds(1));
+    }
+
+    RateLimitedLog(Logger log, Level level, Duration interval) {
+        this(log, level, interval, System::nanoTime);
+    }
+
+    RateLimitedLog(Logger log, Level level, Duration interval, LongSupplier clock) {
+        this.clock = clock;
+        this.log = log;
+        this.level = level;
+        this.intervalNanos = interval.toNanos();
+        this.lastLoggedNanos = clock.getAsLong() - intervalNanos;
+    }
+
+    /**
+     * Returns whether to log a condition that every reconnection meets again: at its first
+     * occurrence, and then every ten seconds.
+     */
+    public synchronized boolean tryReport(String condition) {
+        String key = sanitize(condition);
+        long now = clock.getAsLong();
+        Long reportedNanos = conditions.get(key);
+        if (reportedNanos != null && now - reportedNanos < REPEAT_NANOS) {
+            return false;
+        }
+        conditions.putLast(key, now);
+        if (conditions.size() > CONDITIONS_MAX) {
+            conditions.pollFirstEntry();
+        }
+        return true;
+    }
+
+    public void warn(String line) {
+        warn(null, line);
+    }
+
+    /** Also limits the lines about a lasting {@code condition}; see {@link #tryReport}. */
+    public void warn(@Nullable String condition, String line) {
+        long suppressedBefore;
+        synchronized (this) {
+            long now = clock.getAsLong();
+            if (now - lastLoggedNanos < intervalNanos
+                    || (condition != null && !tryReport(condition))) {
+                suppressed++;
+                return;
+            }
+            lastLoggedNanos = now;
+            suppressedBefore = suppressed;
+            suppressed = 0;
+        }
+        String tail =
+                suppressedBefore == 0
+                        ? ""
+                        : " (" + suppressedBefore + " earlier warnings were suppressed)";
+        log.log(level, sanitize(line) + tail);
+    }
+
+    /**
+     * Truncates untrusted text and replaces its control characters, so that it stays on one log
+     * line.
+     */
+    public static String sanitize(String line) {
+        String truncated =
+                line.length() > LINE_CHARACTERS_MAX
+                        ? line.substring(0, LINE_CHARACTERS_MAX) + "..."
+                        : line;
+        return truncated.replaceAll("\\p{Cntrl}", "?");
+    }
+}

@@ -1,0 +1,66 @@
+package io.jangada.transport.internal.socket;
+
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/**
+ * Rate-limits gRPC's own logging about connections that do not speak its protocol. gRPC logs a
+ * stack trace for each, and any host that reaches the port can cause any number, so this reduces
+ * them to one line per second. It uses java.util.logging because gRPC logs only there.
+ */
+public final class GrpcLogThrottle {
+    private static final List<String> LOGGER_NAMES =
+            List.of(
+                    "NettyServerTransport",
+                    "NettyServerTransport.connections",
+                    "NettyServerHandler",
+                    "NettyServerStream");
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    // Strong references: java.util.logging discards an unreferenced logger along with its filter.
+    private static final Set<Logger> LOGGERS = ConcurrentHashMap.newKeySet();
+
+    // Any thread may log; a compare-and-set picks the one that does in each second.
+    private static final AtomicLong LAST_LOGGED_NANOS =
+            new AtomicLong(System.nanoTime() - INTERVAL_NANOS);
+
+    private GrpcLogThrottle() {}
+
+    /** Filters the loggers in the package of gRPC's Netty transport, which may be shaded. */
+    static void install(String packageName) {
+        for (String name : LOGGER_NAMES) {
+            Logger logger = Logger.getLogger(packageName + "." + name);
+            LOGGERS.add(logger);
+            logger.setFilter(line -> !isPeerThread() || tryPass(line));
+        }
+    }
+
+    /** The application's own gRPC servers share the loggers, and their lines pass unchanged. */
+    private static boolean isPeerThread() {
+        return Thread.currentThread().getName().startsWith(PeerSockets.THREAD_NAME);
+    }
+
+    public static boolean tryPass(LogRecord line) {
+        long last = LAST_LOGGED_NANOS.get();
+        long now = System.nanoTime();
+        if (now - last < INTERVAL_NANOS || !LAST_LOGGED_NANOS.compareAndSet(last, now)) {
+            return false;
+        }
+        Throwable thrown = line.getThrown();
+        if (thrown != null) {
+            String reason = Objects.requireNonNullElse(thrown.getMessage(), "connection error");
+            line.setMessage(line.getMessage() + ": " + RateLimitedLog.sanitize(reason));
+            line.setThrown(null);
+        }
+        return true;
+    }
+}

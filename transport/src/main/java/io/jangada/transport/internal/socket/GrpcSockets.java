@@ -1,0 +1,92 @@
+package io.jangada.transport.internal.socket;
+
+import io.grpc.CompressorRegistry;
+import io.grpc.DecompressorRegistry;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.ServerBuilder;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.PeerProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Adds the settings that hold for all {@link PeerSockets} to their gRPC servers and channels. */
+public final class GrpcSockets {
+    /** The idle time before a keep-alive ping. gRPC raises anything lower to this. */
+    private static final long PING_SECONDS = 10;
+
+    private static final long HANDSHAKE_TIMEOUT_SECONDS = 5;
+    private static final long PING_TIMEOUT_SECONDS = 3;
+
+    private GrpcSockets() {}
+
+    public static ServerBuilder<?> serverBuilder(TransportSettings settings, PeerSockets sockets) {
+        ServerBuilder<?> builder = sockets.newServerBuilder(settings);
+        GrpcLogThrottle.install(builder.getClass().getPackageName());
+        return builder.directExecutor()
+                .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()))
+                .maxInboundMetadataSize(PeerProtocol.INITIAL_CLUSTER_BYTES_MAX * 2)
+                .decompressorRegistry(DecompressorRegistry.emptyInstance())
+                .compressorRegistry(CompressorRegistry.newEmptyInstance())
+                .handshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .maxConnectionIdle(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveTime(1, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Configures a channel that runs on {@code loop}, so that all its work happens on one thread.
+     */
+    public static ManagedChannelBuilder<?> peerChannelBuilder(
+            TransportSettings settings,
+            Address address,
+            PeerSockets sockets,
+            ScheduledExecutorService loop) {
+        return channelBuilder(
+                        address, settings.tls(), settings.limits().connectTimeout(), sockets, loop)
+                .directExecutor()
+                .maxInboundMessageSize(PeerProtocol.BATCH_HEADER_BYTES)
+                // Retries would buffer copies of sent messages outside the transport's limits.
+                .disableRetry()
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Returns a basic channel builder for {@code address}, with TLS if the address requires it. */
+    @SuppressWarnings("deprecation")
+    public // The alternative registers a resolver for the whole JVM.
+    static ManagedChannelBuilder<?> channelBuilder(
+            Address address,
+            @Nullable PeerTls tls,
+            Duration connectTimeout,
+            PeerSockets sockets,
+            ScheduledExecutorService loop) {
+        if (address.tls() && tls == null) {
+            throw new IllegalStateException(
+                    "the address "
+                            + address
+                            + " requires TLS, but no peer certificates are configured");
+        }
+        ManagedChannelBuilder<?> builder =
+                sockets.newChannelBuilder(
+                        address,
+                        HostResolver.TARGET,
+                        address.tls() ? tls : null,
+                        connectTimeout,
+                        loop);
+        if (address.socketPath() == null) {
+            builder.nameResolverFactory(HostResolver.factory(address));
+        } else {
+            builder.overrideAuthority(HostResolver.authority(address));
+        }
+        // Members connect directly, ignoring any web proxy in the environment.
+        return builder.proxyDetector(ignored -> null).disableServiceConfigLookUp();
+    }
+}

@@ -1,0 +1,206 @@
+package io.jangada.transport.internal.socket;
+
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.ServerBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLException;
+
+/** The default sockets, on the Netty inside grpc-netty-shaded. */
+public final class ShadedPeerSockets implements PeerSockets {
+    /**
+     * NIO is the fallback. It wakes its selector twice for each external wake-up, which doubles the
+     * iterations of an idle event loop.
+     */
+    private static final boolean EPOLL = NettyPlatform.isEpollAvailable();
+
+    private final EventLoopGroup loops = newEventLoops();
+
+    @SuppressWarnings("deprecation") // Older versions of gRPC lack the replacement.
+    private static EventLoopGroup newEventLoops() {
+        ThreadFactory threads = new DefaultThreadFactory(THREAD_NAME, true);
+        if (EPOLL) {
+            // A conditional expression would link to a superclass that older versions lack.
+            return new EpollEventLoopGroup(EVENT_LOOP_COUNT, threads);
+        }
+        return new NioEventLoopGroup(EVENT_LOOP_COUNT, threads);
+    }
+
+    @Override
+    public ScheduledExecutorService nextEventLoop() {
+        return loops.next();
+    }
+
+    @Override
+    public boolean isInEventLoop(ScheduledExecutorService loop) {
+        return ((EventLoop) loop).inEventLoop();
+    }
+
+    @Override
+    public ServerBuilder<?> newServerBuilder(TransportSettings settings) {
+        Address first = settings.listen().getFirst();
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(bindAddress(first));
+        settings.listen().stream()
+                .skip(1)
+                .map(ShadedPeerSockets::bindAddress)
+                .forEach(builder::addListenAddress);
+        if (settings.listen().stream().allMatch(address -> address.socketPath() == null)) {
+            builder.withChildOption(ChannelOption.TCP_NODELAY, true)
+                    .withOption(ChannelOption.SO_REUSEADDR, true);
+        } else {
+            // Netty warns of TCP options on a Unix domain socket. For TCP, the two options above
+            // are its defaults.
+            builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
+        }
+        // gRPC asks the factory for one channel per address, in their order.
+        Iterator<Address> unbound = settings.listen().iterator();
+        PeerTls tls = settings.tls();
+        if (first.tls() && tls != null) {
+            ClientAuth clientAuth = tls.mutual() ? ClientAuth.REQUIRE : ClientAuth.NONE;
+            builder.sslContext(
+                    sslContext(
+                            SslContextBuilder.forServer(tls.serves()).clientAuth(clientAuth), tls));
+        }
+        ShadedConnectionLimiter limiter =
+                new ShadedConnectionLimiter(settings.limits().connectionsMax());
+        return builder.bossEventLoopGroup(loops)
+                .workerEventLoopGroup(loops)
+                .channelFactory(() -> newServerChannel(unbound.next(), limiter))
+                .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                .flowControlWindow(WINDOW_BYTES);
+    }
+
+    private static SocketAddress bindAddress(Address address) {
+        String path = address.socketPath();
+        if (path == null) {
+            return address.socket();
+        }
+        return EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
+    }
+
+    private static ServerChannel newServerChannel(
+            Address address, ShadedConnectionLimiter limiter) {
+        ServerChannel listener;
+        if (address.socketPath() == null) {
+            listener = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        } else {
+            listener =
+                    EPOLL
+                            ? new EpollServerDomainSocketChannel()
+                            : NioUnixSockets.newServerChannel();
+        }
+        ChannelPipeline unused = listener.pipeline().addLast(limiter);
+        return listener;
+    }
+
+    @Override
+    public ManagedChannelBuilder<?> newChannelBuilder(
+            Address address,
+            String target,
+            @Nullable PeerTls tls,
+            Duration connectTimeout,
+            ScheduledExecutorService loop) {
+        NettyChannelBuilder builder = address.socketPath() == null ? tcp(target) : unix(address);
+        if (tls == null) {
+            builder.usePlaintext();
+        } else {
+            builder.sslContext(
+                    sslContext(SslContextBuilder.forClient().keyManager(tls.asks()), tls));
+        }
+        return builder.eventLoopGroup((EventLoop) loop)
+                .withOption(
+                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                        Math.toIntExact(connectTimeout.toMillis()))
+                .flowControlWindow(WINDOW_BYTES);
+    }
+
+    private static NettyChannelBuilder tcp(String target) {
+        return NettyChannelBuilder.forTarget(target)
+                .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                .withOption(ChannelOption.TCP_NODELAY, true);
+    }
+
+    private static NettyChannelBuilder unix(Address address) {
+        SocketAddress socket = bindAddress(address);
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forAddress(socket)
+                        .channelType(
+                                EPOLL
+                                        ? EpollDomainSocketChannel.class
+                                        : NioUnixSockets.channelType(),
+                                socket.getClass());
+        // Null removes the TCP options that gRPC sets, of which Netty would warn.
+        return builder.withOption(ChannelOption.SO_KEEPALIVE, null)
+                .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null);
+    }
+
+    private static SslContext sslContext(SslContextBuilder builder, PeerTls tls) {
+        try {
+            return GrpcSslContexts.configure(builder, SslProvider.JDK)
+                    .trustManager(tls.trust())
+                    .protocols(tls.protocols())
+                    .ciphers(tls.suites().isEmpty() ? null : tls.suites())
+                    .sessionTimeout(TLS_SESSION_SECONDS)
+                    .build();
+        } catch (SSLException e) {
+            throw new IllegalStateException(
+                    "cannot set up TLS for peer connections: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean shutdown(Duration timeout) {
+        return loops.shutdownGracefully(0, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .awaitUninterruptibly(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** A class of its own, so that TCP works with a version of gRPC that lacks these channels. */
+    private static final class NioUnixSockets {
+        static ServerChannel newServerChannel() {
+            return new NioServerDomainSocketChannel();
+        }
+
+        static Class<? extends Channel> channelType() {
+            return NioDomainSocketChannel.class;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.jangada.transport.internal.handshake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.jangada.node.PeerHandshake;
+import io.jangada.transport.Address;
+import io.jangada.transport.TestTransport;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.wire.Hello;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** Member 2 refuses hellos; the tests check what both sides log. */
+class HandshakeErrorsTest {
+    private final TestTransport refuser = new TestTransport(TestTransport.settings(2, 1, 1, 1));
+    private final HelloExchange helloExchange =
+            TestTransport.newHelloExchange(refuser.settings, refuser);
+
+    @AfterEach
+    void close() {
+        refuser.close();
+    }
+
+    private static Hello.Builder hello() {
+        return Hello.newBuilder()
+                .setProtocolVersion(PeerProtocol.PROTOCOL_VERSION)
+                .setClusterId(TestTransport.CLUSTER)
+                .setFrom(1)
+                .setTo(2)
+                .setIncarnation(0x11)
+                .setInitialCluster(TestTransport.INITIAL)
+                .setLane(1);
+    }
+
+    private String refusal(Hello.Builder hello) {
+        Metadata headers = new Metadata();
+        headers.put(HelloExchange.HELLO_HEADER, hello.build().toByteArray());
+        return ((HelloExchange.Refused) helloExchange.verify(headers, null)).description();
+    }
+
+    @Test
+    void eachSideNamesItsOwnClusterIdAsThisMember() {
+        String description = refusal(hello().setClusterId(0xc2));
+        assertThat(HandshakeErrors.forRefuser(description))
+                .startsWith("cluster id differs: this member has c1, the peer says c2; ")
+                .contains("--initial-cluster-token");
+        assertThat(HandshakeErrors.forRefused(description))
+                .startsWith("cluster id differs: this member has c2, the peer has c1; ")
+                .contains("--initial-cluster-token");
+    }
+
+    @Test
+    void refusedMemberReadsEveryDifferenceFromItsOwnSide() {
+        refuser.remember(TestTransport.id(1), 0x10);
+        assertThat(HandshakeErrors.forRefused(refusal(hello())))
+                .contains("(incarnation 10, now 11)", "member remove 1");
+        assertThat(HandshakeErrors.forRefused(refusal(hello().setProtocolVersion(1))))
+                .contains("this member has 1, the peer has 2; upgrade");
+        assertThat(HandshakeErrors.forRefused(refusal(hello().setInitialCluster("a=$1\\"))))
+                .contains("this member has a=$1\\, the peer has a=1,b=2; give all");
+        assertThat(HandshakeErrors.forRefused(refusal(hello().setTo(3))))
+                .contains("this member looks for 3, but the peer is 2; ", "member update");
+        assertThat(HandshakeErrors.forRefused(refusal(hello().setFrom(9))))
+                .startsWith("the peer does not know this member (9), only [1]; ");
+    }
+
+    @Test
+    void unknownDescriptionIsQuotedOnOneLine() {
+        assertThat(HandshakeErrors.forRefused("lane 7\nis unknown"))
+                .isEqualTo("the peer answered \"lane 7?is unknown\"");
+    }
+
+    @Test
+    void removalCarriesItsIndexUnlessAnOlderVersionReportsIt() {
+        assertThat(HandshakeErrors.removedAt(HandshakeErrors.removed(TestTransport.id(1), 57)))
+                .isEqualTo(57);
+        assertThat(HandshakeErrors.removedAt("member 1 was removed from the cluster"))
+                .isEqualTo(PeerHandshake.NO_INDEX);
+    }
+
+    @Test
+    void removalReportedByOneOlderVersionDoesNotReachTheMember() {
+        List<Address> peer = refuser.settings.peers().firstEntry().getValue();
+        String old = "member 2 was removed from the cluster";
+        helloExchange.onRefused(TestTransport.id(1), peer.getFirst(), old, true, refuser);
+        assertThat(refuser.removed).isEmpty();
+
+        String proven = HandshakeErrors.removed(TestTransport.id(2), 5);
+        helloExchange.onRefused(TestTransport.id(1), peer.getFirst(), proven, true, refuser);
+        assertThat(refuser.removed).containsExactly(TestTransport.id(1));
+    }
+}

@@ -1,0 +1,141 @@
+package io.jangada.transport.internal.handshake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.jangada.node.VersionSupport;
+import io.jangada.testing.Fuzz;
+import io.jangada.transport.TestTransport;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.wire.Hello;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests which hellos a member accepts, and how it describes a refusal. */
+class HelloExchangeTest {
+    private final TestTransport b = new TestTransport(TestTransport.settings(2, 1, 1, 1));
+    private final HelloExchange helloExchange = TestTransport.newHelloExchange(b.settings, b);
+
+    private static Hello.Builder good() {
+        return Hello.newBuilder()
+                .setProtocolVersion(2)
+                .setClusterId(0xc1)
+                .setFrom(1)
+                .setTo(2)
+                .setIncarnation(0x11)
+                .setInitialCluster("a=1,b=2")
+                .setLane(1);
+    }
+
+    private HelloExchange.Verdict verify(byte[] bytes) {
+        Metadata headers = new Metadata();
+        headers.put(HelloExchange.HELLO_HEADER, bytes);
+        return helloExchange.verify(headers, null);
+    }
+
+    private void assertRefused(Hello.Builder hello, String description) {
+        assertThat(verify(hello.build().toByteArray()))
+                .isEqualTo(new HelloExchange.Refused(description));
+    }
+
+    @Test
+    void acceptsMemberAndRecordsItsIncarnation() {
+        HelloExchange other = TestTransport.newHelloExchange(TestTransport.settings(1, 1, 2, 1), b);
+        assertThat(
+                        helloExchange.verify(
+                                other.helloHeaders(TestTransport.id(2), ConnectionType.APPEND, 150),
+                                null))
+                .isEqualTo(
+                        new HelloExchange.Accepted(
+                                TestTransport.id(1),
+                                ConnectionType.APPEND,
+                                150,
+                                VersionSupport.UNADVERTISED));
+        assertThat(b.known(TestTransport.id(1))).isEqualTo(0x11);
+    }
+
+    @Test
+    void missingElectionTimeoutReadsAsZero() {
+        assertThat(verify(good().build().toByteArray()))
+                .isEqualTo(
+                        new HelloExchange.Accepted(
+                                TestTransport.id(1),
+                                ConnectionType.CONTROL,
+                                0,
+                                VersionSupport.UNADVERTISED));
+    }
+
+    @Test
+    void refusalNamesTheMismatch() {
+        assertRefused(
+                good().setProtocolVersion(1),
+                "protocol version differs: this member has 2, the peer says 1");
+        assertRefused(
+                good().setClusterId(0xc2),
+                "cluster id differs: this member has c1, the peer says c2");
+        assertRefused(
+                good().setInitialCluster("a=1"),
+                "initial cluster differs: this member has a=1,b=2, the peer says a=1");
+        assertRefused(good().setTo(3), "member id differs: this member is 2, the peer looks for 3");
+        assertRefused(
+                good().setFrom(9), "member id is unknown: this member knows 1, the peer says 9");
+        assertRefused(
+                good().setFrom(0), "member id is unknown: this member knows 1, the peer says 0");
+        assertRefused(good().setIncarnation(0), "the hello has no incarnation");
+        assertRefused(good().setLane(7), "connection type 7 is unknown");
+        assertThat(b.incarnations).isEmpty();
+    }
+
+    @Test
+    void refusesMemberWithNewIncarnation() {
+        assertThat(verify(good().build().toByteArray())).isInstanceOf(HelloExchange.Accepted.class);
+        assertRefused(
+                good().setIncarnation(0x12),
+                "incarnation of member 1 differs: this member has 11, the peer says 12");
+        assertThat(verify(good().build().toByteArray())).isInstanceOf(HelloExchange.Accepted.class);
+    }
+
+    @Test
+    void refusesMissingAndUnparsableHello() {
+        assertThat(helloExchange.verify(new Metadata(), null))
+                .isEqualTo(new HelloExchange.Refused("the call has no hello header"));
+        assertThat(verify(new byte[] {-1, -1, -1}))
+                .isEqualTo(new HelloExchange.Refused("the hello header cannot be parsed"));
+    }
+
+    /** This also exercises the URLs that an unknown server advertises. */
+    @Test
+    @Tag("fuzz")
+    void mutatedHelloAlwaysGetsVerdict() {
+        byte[] stranger =
+                good().setFrom(9).addPeerUrls("http://[::1]:1").setBelongs(3).build().toByteArray();
+        PeerDirectory peers =
+                new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
+        int provisional = 0;
+        Fuzz fuzz = new Fuzz();
+        while (fuzz.nextRound()) {
+            switch (verify(fuzz.mutate(stranger, 0))) {
+                case HelloExchange.Provisional(
+                                HelloExchange.Accepted hello,
+                                var urls,
+                                long memberAtIndexPlusOne,
+                                var configured) -> {
+                    assertThat(configured).isEmpty();
+                    provisional +=
+                            peers.recordUnverified(hello.from(), urls, memberAtIndexPlusOne)
+                                    ? 1
+                                    : 0;
+                }
+                case HelloExchange.Refused(String description, boolean removed, _, _) -> {
+                    assertThat(description).hasSizeLessThan(1000);
+                    assertThat(removed).isFalse();
+                }
+                case HelloExchange.Accepted hello ->
+                        assertThat(hello.from()).isEqualTo(TestTransport.id(1));
+            }
+        }
+        assertThat(provisional).isPositive();
+        assertThat(peers.all()).hasSizeLessThanOrEqualTo(1 + PeerDirectory.PROVISIONAL_PEERS_MAX);
+    }
+}

@@ -1,0 +1,159 @@
+package io.jangada.transport.internal.handshake;
+
+import static io.jangada.transport.TestTransport.id;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.grpc.Metadata;
+import io.jangada.node.VersionSupport;
+import io.jangada.transport.TestTransport;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.wire.Hello;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The cluster versions in the handshake between member 1, the caller, and member 2. */
+class HelloVersionsTest {
+    private static final VersionSupport NEW = VersionSupport.of("0.5.0", 2);
+
+    private final TestTransport caller;
+    private final TestTransport callee;
+    private final HelloExchange callerHellos;
+    private final HelloExchange calleeHellos;
+
+    HelloVersionsTest() throws IOException {
+        int one = TestTransport.freePort();
+        int two = TestTransport.freePort();
+        caller = new TestTransport(TestTransport.settings(1, one, 2, two));
+        callee = new TestTransport(TestTransport.settings(2, two, 1, one));
+        callerHellos = TestTransport.newHelloExchange(caller.settings, caller);
+        calleeHellos = TestTransport.newHelloExchange(callee.settings, callee);
+    }
+
+    @BeforeEach
+    void attach() {
+        caller.versions = NEW;
+        callee.versions = NEW;
+        callerHellos.attach(caller);
+        calleeHellos.attach(callee);
+    }
+
+    @AfterEach
+    void close() {
+        caller.close();
+        callee.close();
+    }
+
+    private Hello.Builder hello() throws InvalidProtocolBufferException {
+        Metadata headers = callerHellos.helloHeaders(id(2), ConnectionType.CONTROL, 0);
+        return Hello.parseFrom(headers.get(HelloExchange.HELLO_HEADER)).toBuilder();
+    }
+
+    private Hello.Builder helloOfRelease040() throws InvalidProtocolBufferException {
+        return hello().clearRelease()
+                .clearLowestClusterVersion()
+                .clearHighestClusterVersion()
+                .clearAllowedClusterVersion()
+                .clearClusterVersion();
+    }
+
+    private HelloExchange.Verdict verify(Hello.Builder hello) {
+        Metadata headers = new Metadata();
+        headers.put(HelloExchange.HELLO_HEADER, hello.build().toByteArray());
+        return calleeHellos.verify(headers, null);
+    }
+
+    @Test
+    void advertisesOverSockets() throws InterruptedException {
+        caller.versions = VersionSupport.of("0.5.1", 1);
+        caller.start();
+        callee.start();
+        assertThat(callee.advertised.poll(20, TimeUnit.SECONDS)).isEqualTo(caller.versions);
+        assertThat(caller.advertised.poll(20, TimeUnit.SECONDS)).isEqualTo(NEW);
+    }
+
+    @Test
+    void changesProtocolVersionOnlyWhenClusterVersionHasRisen() throws IOException {
+        assertThat(hello().getProtocolVersion()).isEqualTo(2);
+        caller.clusterVersion = 2;
+        assertThat(hello().getProtocolVersion()).isEqualTo(3);
+        assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
+    }
+
+    @Test
+    void acceptsRelease040UntilClusterVersionHasRisen() throws IOException {
+        assertThat(verify(helloOfRelease040()))
+                .isEqualTo(
+                        new HelloExchange.Accepted(
+                                id(1), ConnectionType.CONTROL, 0, VersionSupport.UNADVERTISED));
+        callee.clusterVersion = 2;
+        String reason =
+                "member 1 is too old: the cluster is at version 2, but release 0.4.0 supports only"
+                        + " cluster version 1; start it with a newer release";
+        assertThat(verify(helloOfRelease040())).isEqualTo(new HelloExchange.Refused(reason));
+        assertThat(HandshakeErrors.forRefused(reason)).startsWith(reason);
+        assertThat(callee.unsupported).isEmpty();
+    }
+
+    @Test
+    void acceptsHeldMemberAfterClusterVersionHasRisen() throws IOException {
+        caller.versions = VersionSupport.of("0.5.0", 1);
+        callee.clusterVersion = 2;
+        assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
+    }
+
+    @Test
+    void refusesMemberThatIsTooNew() throws IOException {
+        caller.versions = new VersionSupport("0.9.0", 2, 4, 4);
+        assertThat(verify(hello()))
+                .isEqualTo(
+                        new HelloExchange.Refused(
+                                "member 1 is too new: the cluster is at version 1, but release"
+                                    + " 0.9.0 supports cluster versions 2 to 4; start it with a"
+                                    + " release that supports cluster version 1 until the cluster"
+                                    + " version has risen"));
+        callee.clusterVersion = 2;
+        assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
+    }
+
+    @Test
+    void stopsWhenMemberHasAppliedUnsupportedVersion() throws IOException {
+        caller.versions = new VersionSupport("0.9.0", 2, 4, 4);
+        caller.clusterVersion = 3;
+        assertThat(verify(hello().setFrom(9).addPeerUrls("http://127.0.0.1:1")))
+                .isInstanceOf(HelloExchange.Refused.class);
+        assertThat(callee.unsupported).as("after the hello of an unknown server").isEmpty();
+        String reason =
+                "member 2 is too old: the cluster is at version 3, but release 0.5.0 supports"
+                        + " cluster versions 1 to 2; start it with a newer release";
+        assertThat(verify(hello())).isEqualTo(new HelloExchange.Refused(reason));
+        assertThat(callee.unsupported).containsExactly(reason);
+    }
+
+    @Test
+    void refusesInvalidVersions() throws IOException {
+        for (Hello.Builder hello :
+                List.of(
+                        hello().setRelease("0.5.0\nERROR"),
+                        hello().setRelease("x".repeat(65)),
+                        hello().setAllowedClusterVersion(3),
+                        hello().setLowestClusterVersion(0),
+                        hello().setHighestClusterVersion(-1),
+                        hello().setClusterVersion(3))) {
+            assertThat(verify(hello))
+                    .isEqualTo(
+                            new HelloExchange.Refused(
+                                    "the hello has an invalid release name or invalid cluster"
+                                            + " versions"));
+        }
+        assertThat(callee.unsupported).isEmpty();
+    }
+}

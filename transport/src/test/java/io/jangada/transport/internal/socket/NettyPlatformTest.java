@@ -1,0 +1,19 @@
+package io.jangada.transport.internal.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Tests run with the server's JVM flags. {@link HostApplicationIT} covers a JVM without them. */
+class NettyPlatformTest {
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void keepsEpollAndUnsafeWhenJvmFlagsPermitThem() {
+        assertThat(NettyPlatform.isEpollAvailable()).isTrue();
+        assertThat(PlatformDependent.hasUnsafe()).isTrue();
+    }
+}
