@@ -1,8 +1,11 @@
 /** A deterministic multi-version key-value store with etcd's semantics, and its access control. */
+@SuppressWarnings("module") // the database is compiled later
 module io.jangada.kv {
     requires static org.jspecify;
 
     exports io.jangada.kv;
     exports io.jangada.kv.auth;
     exports io.jangada.kv.engine;
+    exports io.jangada.kv.internal.salvage to
+            io.jangada.database;
 }

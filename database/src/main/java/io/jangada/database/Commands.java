@@ -1,5 +1,10 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.AuthCodec;
+import io.jangada.database.internal.codec.DecodedCommand;
+import io.jangada.database.internal.codec.EnumCodes;
+import io.jangada.database.internal.codec.FieldDecoder;
+import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;

@@ -1,5 +1,10 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.AuthCodec;
+import io.jangada.database.internal.codec.DecodedCommand;
+import io.jangada.database.internal.engine.CommandApplier;
+import io.jangada.database.internal.engine.StoreCopy;
+import io.jangada.database.internal.snapshot.StoreRestorer;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
@@ -19,24 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Database implements StateMachine<Result> {
 
-    /**
-     * Garbage collection steps after each command: a fixed number, plus some for each change that
-     * it made. A key that is put and then deleted makes two changes, so three steps per change keep
-     * collection ahead of writing.
-     */
-    private static final int GC_STEPS = 4;
-
-    private static final int GC_STEPS_PER_CHANGE = 3;
-
-    /** The maximum number of steps after one command, however many keys it deleted. */
-    private static final int GC_STEPS_MAX = 1024;
-
-    /**
-     * Large commands earn extra steps. Otherwise a backlog of small changes could delay the
-     * collection of large compacted values until they fill the heap.
-     */
-    private static final int GC_BYTES_PER_STEP = 128;
-
     /** From this cluster version on, snapshots keep the order of the events within a revision. */
     static final int EVENT_ORDER_CLUSTER_VERSION = 2;
 
@@ -50,8 +37,8 @@ public final class Database implements StateMachine<Result> {
     /** The state that a snapshot restore replaces atomically. */
     private record Stores(Store store, AuthStore auth) {}
 
-    /** Receives the commands that reach the store while it is converted. Apply thread only. */
-    private @Nullable StoreConversion conversion;
+    /** Receives the commands that reach the store while it is copied. Apply thread only. */
+    private @Nullable StoreCopy copy;
 
     /**
      * Applies a command written by {@link Commands#encode}. Called on the apply thread.
@@ -66,7 +53,7 @@ public final class Database implements StateMachine<Result> {
     /** Validates and applies the command, but reads no range and collects no previous value. */
     @Override
     public void applyWithoutResult(long index, Bytes command) {
-        Result unused = apply(index, command, ResultBudget.none());
+        apply(index, command, ResultBudget.none());
     }
 
     /**
@@ -89,22 +76,14 @@ public final class Database implements StateMachine<Result> {
         if (denied != null) {
             return denied;
         }
-        if (conversion != null) {
-            conversion.enqueue(proposed, entry.command().size());
+        if (copy != null) {
+            copy.enqueue(proposed, entry.command().size());
         }
-        return applyTo(current.store, proposed, entry.command().size(), budget);
+        return CommandApplier.applyTo(current.store, proposed, entry.command().size(), budget);
     }
 
-    /** Applies an authorized command, then the garbage collection that it has earned. */
-    static Result applyTo(
-            Store store, DecodedCommand proposed, int encodedBytes, ResultBudget budget) {
-        Result result = store.apply(proposed.command(), proposed.quotaBytes(), budget);
-        store.collectGarbage(gcSteps(countChanges(result)) + encodedBytes / GC_BYTES_PER_STEP);
-        return result;
-    }
-
-    void forwardCommandsTo(@Nullable StoreConversion target) {
-        conversion = target;
+    void forwardCommandsTo(@Nullable StoreCopy target) {
+        copy = target;
     }
 
     /** Replaces the whole state. */
@@ -134,29 +113,7 @@ public final class Database implements StateMachine<Result> {
     /** Frees a bounded number of compacted versions; returns whether more can be freed. */
     @Override
     public boolean maintain() {
-        return store().collectGarbage(GC_STEPS_MAX);
-    }
-
-    private static int gcSteps(long changes) {
-        return (int) Math.min(GC_STEPS_MAX, GC_STEPS + GC_STEPS_PER_CHANGE * changes);
-    }
-
-    private static long countChanges(Result result) {
-        return switch (result) {
-            case Result.PutResult ignored -> 1;
-            case Result.DeleteResult delete -> delete.deleted();
-            case Result.TxnResult txn -> {
-                long changes = 0;
-                for (Result.Answer answer : txn.results()) {
-                    changes += countChanges(answer);
-                }
-                yield changes;
-            }
-            case Result.RangeResult ignored -> 0;
-            case Result.CompactResult ignored -> 0;
-            case Result.Done ignored -> 0;
-            case Refusal ignored -> 0;
-        };
+        return store().collectGarbage(CommandApplier.GC_STEPS_MAX);
     }
 
     /** Takes a snapshot without copying any keys. The thread that reads the snapshot encodes it. */

@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.ResultFormat;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;

@@ -1,5 +1,11 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.engine.CheckpointImage;
+import io.jangada.database.internal.engine.DatabaseEngine;
+import io.jangada.database.internal.engine.EngineRestorer;
+import io.jangada.database.internal.engine.PendingResults;
+import io.jangada.database.internal.legacy.StoreConverter;
+import io.jangada.database.internal.salvage.StoreSalvager;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
@@ -111,10 +117,23 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         this.directory = directory;
         this.cacheBytes = cacheBytes;
         this.listener = listener;
-        this.salvager = new StoreSalvager(database, directory, cacheBytes, usableBytes, stepBytes);
+        this.salvager =
+                new StoreSalvager(
+                        database,
+                        database::forwardCommandsTo,
+                        directory,
+                        cacheBytes,
+                        usableBytes,
+                        stepBytes);
         this.converter =
                 new StoreConverter(
-                        database, directory, cacheBytes, usableBytes, stepBytes, listener);
+                        database,
+                        database::forwardCommandsTo,
+                        directory,
+                        cacheBytes,
+                        usableBytes,
+                        stepBytes,
+                        listener);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine.Position;

@@ -1,5 +1,7 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
+import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;

@@ -1,5 +1,8 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.engine.CheckpointImage;
+import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
+import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;

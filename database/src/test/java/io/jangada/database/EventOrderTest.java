@@ -3,6 +3,8 @@ package io.jangada.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.database.internal.codec.FieldEncoder;
+import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Assembly;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;

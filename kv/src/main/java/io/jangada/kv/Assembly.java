@@ -1,12 +1,16 @@
 package io.jangada.kv;
 
-import static io.jangada.kv.Store.FIRST_WRITE_REVISION;
+import static io.jangada.kv.internal.mvcc.StoreHistory.FIRST_WRITE_REVISION;
 
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.internal.disk.EngineAssembly;
+import io.jangada.kv.internal.heap.HeapAssembly;
+import io.jangada.kv.internal.lease.SortedLeases;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.restore.AssemblyTarget;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.function.LongConsumer;
 
 /**
  * A snapshot restorer: builds a store from the contents of an {@link Image}. The new store behaves
@@ -15,34 +19,13 @@ import java.util.function.LongConsumer;
  */
 public final class Assembly {
 
-    /** Stores the contents that have passed the checks. */
-    interface Target {
-        void add(KeyValue version);
-
-        void add(EventOrder order);
-
-        /**
-         * Builds the change log, and counts the versions.
-         *
-         * @param revisions receives the revision of each change, in ascending order
-         */
-        SizeAccounting.Totals index(LongConsumer revisions);
-
-        /** Does a part of {@link #index} ahead of it, and returns whether more remains. */
-        default boolean indexSome(LongConsumer revisions, long changesMax) {
-            return false;
-        }
-
-        Store open(StoreState state, SortedLeases leases);
-    }
-
     private final long revision;
     private final long compactRevision;
     private final boolean full;
     private SortedLeases leases = SortedLeases.EMPTY;
     private long leaseKeeper;
     private long leaseGrants;
-    private final Target target;
+    private final AssemblyTarget target;
     private @Nullable KeyValue last;
     private long lastOrderRevision = Long.MIN_VALUE;
 
@@ -78,7 +61,7 @@ public final class Assembly {
                 new EngineAssembly(empty, cacheBytes, revision, compactRevision));
     }
 
-    private Assembly(long revision, long compactRevision, boolean full, Target target) {
+    private Assembly(long revision, long compactRevision, boolean full, AssemblyTarget target) {
         check(revision >= 1, "the revision must be at least 1, was " + revision);
         check(
                 compactRevision >= -1 && compactRevision <= revision,
@@ -208,17 +191,18 @@ public final class Assembly {
         checkLease(last);
         SizeAccounting.Totals totals = target.index(this::checkRevision);
         check(nextRevision == revision + 1, "a revision has no version");
-        return target.open(
-                new StoreState(
-                        revision,
-                        compactRevision,
-                        0,
-                        full,
-                        totals,
-                        leaseKeeper,
-                        leaseGrants,
-                        leases.size()),
-                leases);
+        return new Store(
+                target.open(
+                        new StoreState(
+                                revision,
+                                compactRevision,
+                                0,
+                                full,
+                                totals,
+                                leaseKeeper,
+                                leaseGrants,
+                                leases.size()),
+                        leases));
     }
 
     /**

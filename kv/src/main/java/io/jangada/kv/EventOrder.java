@@ -1,5 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.restore.EventOrders;
+import io.jangada.kv.internal.restore.EventOrders.PlacedRun;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -21,9 +24,6 @@ public record EventOrder(long revision, List<Run> runs) {
 
     /** {@code length} successive events, whose ranks count up from {@code firstRank}. */
     public record Run(int firstRank, int length) {}
-
-    /** A run, and the position of its first event. */
-    record PlacedRun(long position, int firstRank, int length) {}
 
     /** Derives an order from the positions of a revision's events, which arrive in key order. */
     public static final class Builder {
@@ -70,17 +70,17 @@ public record EventOrder(long revision, List<Run> runs) {
      */
     public EventOrder {
         long nextRank = 0;
-        for (PlacedRun run : inKeyOrder(runs)) {
+        for (PlacedRun run : EventOrders.inKeyOrder(runs)) {
             if (run.firstRank() != nextRank
                     || run.length() <= 0
                     || nextRank + run.length() > Integer.MAX_VALUE) {
-                throw invalid(revision, "is not a permutation");
+                throw EventOrders.invalid(revision, "is not a permutation");
             }
             nextRank += run.length();
         }
         runs = join(runs);
         if (runs.size() < 2) {
-            throw invalid(revision, "is key order, which is never recorded");
+            throw EventOrders.invalid(revision, "is key order, which is never recorded");
         }
     }
 
@@ -129,54 +129,8 @@ public record EventOrder(long revision, List<Run> runs) {
         return List.copyOf(joined);
     }
 
-    /** The runs with their positions, ordered by rank. */
-    List<PlacedRun> inKeyOrder() {
-        return inKeyOrder(runs);
-    }
-
-    private static List<PlacedRun> inKeyOrder(List<Run> runs) {
-        List<PlacedRun> placed = new ArrayList<>(runs.size());
-        long position = 0;
-        for (Run run : runs) {
-            placed.add(new PlacedRun(position, run.firstRank(), run.length()));
-            position += run.length();
-        }
-        placed.sort(Comparator.comparingInt(PlacedRun::firstRank));
-        return placed;
-    }
-
     /** The number of events. */
     public int size() {
         return runs.stream().mapToInt(Run::length).sum();
-    }
-
-    /** Rearranges the events of the revision, which are in key order, into this order. */
-    void rearrange(List<KeyValue> events) {
-        requireEvents(events.size());
-        List<KeyValue> byKey = new ArrayList<>(events);
-        int position = 0;
-        for (Run run : runs) {
-            for (int i = 0; i < run.length(); i++) {
-                events.set(position++, byKey.get(run.firstRank() + i));
-            }
-        }
-        if (!equals(of(events))) {
-            throw swapsVersions();
-        }
-    }
-
-    /** Checks that this order is for a revision of {@code count} events. */
-    void requireEvents(long count) {
-        if (count != size()) {
-            throw invalid(revision, "has " + size() + " events, expected " + count);
-        }
-    }
-
-    IllegalArgumentException swapsVersions() {
-        return invalid(revision, "swaps two versions of one key");
-    }
-
-    private static IllegalArgumentException invalid(long revision, String what) {
-        return new IllegalArgumentException("the event order of revision " + revision + " " + what);
     }
 }

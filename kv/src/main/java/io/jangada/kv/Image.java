@@ -1,5 +1,20 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.disk.EngineVersionReader;
+import io.jangada.kv.internal.disk.ValueScanner;
+import io.jangada.kv.internal.disk.VersionsBeforeCompaction;
+import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.mvcc.ChangeCursor;
+import io.jangada.kv.internal.mvcc.EventCursor;
+import io.jangada.kv.internal.mvcc.KeyOrderMerge;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.mvcc.PairCollector;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.StoredVersion;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
@@ -21,7 +36,7 @@ public final class Image implements AutoCloseable {
     /** {@link #nextRevision} leaves a revision of more bytes on disk. */
     private static final long INLINE_REVISION_BYTES_MAX = 1 << 20;
 
-    private final Pin pin;
+    private final RevisionPin pin;
     private final VersionReader reader;
     private final long keyOrderUntil;
     private final long revision;
@@ -35,7 +50,7 @@ public final class Image implements AutoCloseable {
     private final @Nullable ValueScanner values;
 
     /** The remaining versions of the current key. */
-    private Iterator<? extends Version> versions = Collections.emptyIterator();
+    private Iterator<? extends KeyVersion> versions = Collections.emptyIterator();
 
     /** Created by the first call of {@link #nextRevision} or {@link #nextEventOrder}. */
     private @Nullable ChangeCursor changes;
@@ -52,7 +67,7 @@ public final class Image implements AutoCloseable {
      * @param hasGarbage whether the storage may still hold versions that the compaction discards
      */
     Image(
-            Pin compacted,
+            RevisionPin compacted,
             VersionReader reader,
             long keyOrderUntil,
             long revision,
@@ -142,7 +157,7 @@ public final class Image implements AutoCloseable {
     }
 
     /** Like {@link #reopen}, on other records of the same versions. */
-    Image reopen(Function<Pin, VersionReader> readers) {
+    Image reopen(Function<RevisionPin, VersionReader> readers) {
         return new Image(
                 pin,
                 readers.apply(pin),
@@ -154,13 +169,13 @@ public final class Image implements AutoCloseable {
                 readsValues);
     }
 
-    private KeyValue load(Version version) {
+    private KeyValue load(KeyVersion version) {
         if (values == null || !(version instanceof StoredVersion stored)) {
             return reader.load(version);
         }
         return readsValues
                 ? values.load(stored)
-                : Version.withValue(stored, Value.wrap(new byte[stored.valueSize()]));
+                : KeyVersion.withValue(stored, Value.wrap(new byte[stored.valueSize()]));
     }
 
     /**
@@ -173,9 +188,9 @@ public final class Image implements AutoCloseable {
             older = new VersionsBeforeCompaction(reader, pin.revision(), hasGarbage);
             events = new EventCursor(reader, pin.revision(), () -> keyOrderUntil);
         }
-        Version version = older.next();
+        KeyVersion version = older.next();
         while (version == null) {
-            Version event = events.peekVersion();
+            KeyVersion event = events.peekVersion();
             if (event == null || event.modRevision() > revision) {
                 return null;
             }
@@ -193,14 +208,14 @@ public final class Image implements AutoCloseable {
      */
     public List<KeyValue> nextRevision() {
         ChangeCursor cursor = changes();
-        Version first = cursor.peek();
+        KeyVersion first = cursor.peek();
         if (first == null || first.modRevision() > revision) {
             return List.of();
         }
         long current = first.modRevision();
-        ResultBudget budget = ResultBudget.unlimited().streamAbove(INLINE_REVISION_BYTES_MAX);
+        ResultMeter budget = ResultBudget.unlimited().streamAbove(INLINE_REVISION_BYTES_MAX).meter;
         PairCollector written = reader.collector(budget, false);
-        Consumer<Version> collect =
+        Consumer<KeyVersion> collect =
                 event -> {
                     if (isRetained(event) && budget.tryAdd(event, false)) {
                         written.add(event);
@@ -208,11 +223,11 @@ public final class Image implements AutoCloseable {
                 };
         if (current <= keyOrderUntil) {
             KeyOrderMerge sorted = new KeyOrderMerge(cursor);
-            for (Version event = sorted.peek(); event != null; event = sorted.advance()) {
+            for (KeyVersion event = sorted.peek(); event != null; event = sorted.advance()) {
                 collect.accept(event);
             }
         } else {
-            Version event = first;
+            KeyVersion event = first;
             for (; event != null && event.modRevision() == current; event = cursor.peek()) {
                 collect.accept(event);
                 cursor.advance();
@@ -233,12 +248,12 @@ public final class Image implements AutoCloseable {
      * revision.
      */
     @SuppressWarnings("ReferenceEquality")
-    private boolean isRetained(Version event) {
+    private boolean isRetained(KeyVersion event) {
         if (event.modRevision() != compactRevision()) {
             return true;
         }
         KeyVersions history = reader.get(event.key());
-        Version last = history == null ? null : history.at(event.modRevision());
+        KeyVersion last = history == null ? null : history.at(event.modRevision());
         return last instanceof StoredVersion stored
                 ? stored.id() == ((StoredVersion) event).id()
                 : last == event;
@@ -250,7 +265,7 @@ public final class Image implements AutoCloseable {
      */
     public @Nullable EventOrder nextEventOrder() {
         ChangeCursor cursor = changes();
-        Version first = cursor.peek();
+        KeyVersion first = cursor.peek();
         for (; first != null && first.modRevision() <= revision; first = cursor.peek()) {
             KeyOrderMerge sorted = new KeyOrderMerge(cursor);
             EventOrder order =

@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.ApiAccess;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,6 +14,10 @@ public final class Key implements Comparable<Key> {
 
     /** The key of zero bytes. */
     public static final Key EMPTY = new Key(new byte[0]);
+
+    static {
+        ApiAccess.install(new PackageAccess());
+    }
 
     private final byte[] bytes;
 
@@ -67,11 +73,6 @@ public final class Key implements Comparable<Key> {
     /** The smallest key above this one: the same bytes followed by a zero byte. */
     public Key successor() {
         return new Key(Arrays.copyOf(bytes, bytes.length + 1));
-    }
-
-    /** The first {@code size} bytes. */
-    Key prefix(int size) {
-        return size == bytes.length ? this : new Key(Arrays.copyOf(bytes, size));
     }
 
     /**

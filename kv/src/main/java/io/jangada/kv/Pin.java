@@ -1,7 +1,6 @@
 package io.jangada.kv;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import io.jangada.kv.internal.mvcc.RevisionPin;
 
 /**
  * Pins a revision: its versions stay readable until the pin is closed, even if the revision is
@@ -9,23 +8,15 @@ import java.lang.invoke.VarHandle;
  * owner must limit how long it keeps one.
  */
 public final class Pin implements AutoCloseable {
+    private final RevisionPin pin;
 
-    private static final VarHandle CLOSED =
-            VarHandles.field(MethodHandles.lookup(), "closed", boolean.class);
-
-    private final VersionStorage storage;
-    private final long revision;
-    private volatile boolean closed;
-
-    /** Takes over a pin that the caller has registered. */
-    Pin(VersionStorage storage, long revision) {
-        this.storage = storage;
-        this.revision = revision;
+    Pin(RevisionPin pin) {
+        this.pin = pin;
     }
 
     /** The pinned revision. */
     public long revision() {
-        return revision;
+        return pin.revision();
     }
 
     /**
@@ -35,7 +26,7 @@ public final class Pin implements AutoCloseable {
      * @throws IllegalStateException if the pin is closed
      */
     public Result.RangeResult range(Range range) {
-        return view().range(range, revision, ResultBudget.unlimited());
+        return pin.view().range(range, revision(), ResultBudget.unlimited().meter);
     }
 
     /**
@@ -48,32 +39,12 @@ public final class Pin implements AutoCloseable {
      * @throws IllegalStateException if the pin is closed
      */
     public Page page(Span span, long limit, long bytesMax, boolean keysOnly) {
-        return view().page(span, limit, bytesMax, keysOnly);
-    }
-
-    RevisionView view() {
-        requireOpen();
-        return new RevisionView(storage.reader(this), revision);
-    }
-
-    /** Returns another pin of this revision. No other thread may close this one meanwhile. */
-    Pin duplicate() {
-        requireOpen();
-        storage.pins().retain(revision);
-        return new Pin(storage, revision);
-    }
-
-    void requireOpen() {
-        if (closed) {
-            throw new IllegalStateException("the pin of revision " + revision + " is closed");
-        }
+        return pin.view().page(span, limit, bytesMax, keysOnly);
     }
 
     /** Releases the revision. Idempotent. */
     @Override
     public void close() {
-        if (CLOSED.compareAndSet(this, false, true)) {
-            storage.pins().release(revision);
-        }
+        pin.close();
     }
 }

@@ -18,9 +18,4 @@ public record Put(
     public static Put of(Key key, Value value) {
         return new Put(key, value, 0, false, false, false);
     }
-
-    /** Whether the put keeps the current value or lease, so that the key must exist. */
-    boolean needsPrevious() {
-        return ignoreValue || ignoreLease;
-    }
 }

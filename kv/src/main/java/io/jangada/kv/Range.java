@@ -2,8 +2,6 @@ package io.jangada.kv;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Comparator;
-
 /**
  * Reads a key range at one revision. The result is a {@link Result.RangeResult}.
  *
@@ -57,11 +55,6 @@ public record Range(
     /** Returns a copy that only counts the keys. */
     public Range withCountOnly() {
         return new Range(span, revision, limit, sort, filter, keysOnly, true);
-    }
-
-    /** The limit, or the size of the longest list if that is less or there is no limit. */
-    int keysMax() {
-        return limit > 0 ? Math.clamp(limit, 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     }
 
     /** The field to sort by. */
@@ -118,19 +111,6 @@ public record Range(
         public boolean isByKey() {
             return target == Target.KEY && order != Order.DESCENDING;
         }
-
-        /** Compares the target field alone. To compare values, they must have been loaded. */
-        Comparator<Version> comparator() {
-            Comparator<Version> ascending =
-                    switch (target) {
-                        case KEY -> Comparator.comparing(Version::key);
-                        case VERSION -> Comparator.comparingLong(Version::version);
-                        case CREATE -> Comparator.comparingLong(Version::createRevision);
-                        case MOD -> Comparator.comparingLong(Version::modRevision);
-                        case VALUE -> Comparator.comparing(each -> ((KeyValue) each).value());
-                    };
-            return order == Order.DESCENDING ? ascending.reversed() : ascending;
-        }
     }
 
     /** Inclusive bounds on the revisions of a key; 0 means no bound. */
@@ -146,13 +126,6 @@ public record Range(
         /** Whether it admits every key. */
         public boolean isNone() {
             return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) == 0;
-        }
-
-        boolean admits(Version kv) {
-            return (minModRevision == 0 || kv.modRevision() >= minModRevision)
-                    && (maxModRevision == 0 || kv.modRevision() <= maxModRevision)
-                    && (minCreateRevision == 0 || kv.createRevision() >= minCreateRevision)
-                    && (maxCreateRevision == 0 || kv.createRevision() <= maxCreateRevision);
         }
     }
 }

@@ -1,11 +1,7 @@
 package io.jangada.kv;
 
-import io.jangada.kv.engine.EngineException;
-
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 /**
  * Limits the result of one request. A budget never changes what a command does to the store, or
@@ -23,32 +19,7 @@ public final class ResultBudget {
     /** How many times more pairs {@link #sortInPasses} allows than {@link #limitSortedKeys}. */
     public static final int SORT_IN_PASSES_FACTOR = 16;
 
-    /** A pass of a sort selects this fraction of the pairs that may be sorted at once. */
-    private static final int PAGES_PER_SORT = 4;
-
-    private static final int PASSES_MAX = SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
-
-    private final long bytesMax;
-    private final long keysMax;
-    private final long scannedMax;
-
-    private long bytes;
-    private long keys;
-    private long scanned;
-    private boolean exceeded;
-    private long inlineBytes = Long.MAX_VALUE;
-    private long rescanKeys = Long.MAX_VALUE;
-    private long payloadBytesMax = Long.MAX_VALUE;
-    private long sortedKeysMax = Long.MAX_VALUE;
-    private long sortedKeys;
-    private boolean sortLimitExceeded;
-    private boolean sortsInPasses;
-    private long keysInPasses;
-    private boolean forCommand;
-    private boolean exceedsOnCorruption;
-
-    /** The pins of what the result has left on disk. */
-    private final List<Pin> pins = new ArrayList<>(0);
+    final ResultMeter meter;
 
     /**
      * Creates a budget with three inclusive limits, none of which may be negative.
@@ -64,9 +35,7 @@ public final class ResultBudget {
                     "limits must not be negative, were bytesMax %d, keysMax %d, scannedMax %d"
                             .formatted(bytesMax, keysMax, scannedMax));
         }
-        this.bytesMax = bytesMax;
-        this.keysMax = keysMax;
-        this.scannedMax = scannedMax;
+        meter = new ResultMeter(bytesMax, keysMax, scannedMax);
     }
 
     /** Returns a budget that no result exceeds. */
@@ -77,7 +46,7 @@ public final class ResultBudget {
     /** Returns a budget that is exceeded already, for a caller that does not need the result. */
     public static ResultBudget none() {
         ResultBudget none = new ResultBudget(0, 0, 0);
-        none.exceeded = true;
+        none.meter.exceed();
         return none;
     }
 
@@ -92,7 +61,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget streamAbove(long inlineBytes) {
-        this.inlineBytes = requireNotNegative("inlineBytes", inlineBytes);
+        meter.streamAbove(inlineBytes);
         return this;
     }
 
@@ -105,7 +74,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget rescanAbove(long keys) {
-        rescanKeys = requireNotNegative("keys", keys);
+        meter.rescanAbove(keys);
         return this;
     }
 
@@ -117,7 +86,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget limitSortedKeys(long keysMax) {
-        sortedKeysMax = requireNotNegative("keysMax", keysMax);
+        meter.limitSortedKeys(keysMax);
         return this;
     }
 
@@ -132,7 +101,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget sortInPasses() {
-        sortsInPasses = true;
+        meter.sortInPasses();
         return this;
     }
 
@@ -143,7 +112,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget limitPayload(long bytesMax) {
-        payloadBytesMax = requireNotNegative("bytesMax", bytesMax);
+        meter.limitPayload(bytesMax);
         return this;
     }
 
@@ -152,28 +121,8 @@ public final class ResultBudget {
      * applied in full, and does not throw. Returns this budget.
      */
     public ResultBudget exceedOnCorruption() {
-        exceedsOnCorruption = true;
+        meter.exceedOnCorruption();
         return this;
-    }
-
-    /** Runs a read that changes nothing; see {@link #exceedOnCorruption}. */
-    <T> Optional<T> tryRead(Supplier<T> read) {
-        try {
-            return Optional.of(read.get());
-        } catch (EngineException failure) {
-            if (!exceedsOnCorruption || !failure.isCorruption()) {
-                throw failure;
-            }
-            exceeded = true;
-            return Optional.empty();
-        }
-    }
-
-    private static long requireNotNegative(String name, long value) {
-        if (value < 0) {
-            throw new IllegalArgumentException(name + " must not be negative, was " + value);
-        }
-        return value;
     }
 
     /**
@@ -215,126 +164,16 @@ public final class ResultBudget {
 
     /** Returns whether a limit was passed, which leaves the result incomplete. */
     public boolean isExceeded() {
-        return exceeded;
+        return meter.isExceeded();
     }
 
     /** Returns whether the limit that was passed is that of {@link #limitSortedKeys}. */
     public boolean isSortLimitExceeded() {
-        return sortLimitExceeded;
+        return meter.isSortLimitExceeded();
     }
 
     /** Returns how many key-value pairs were counted so far. */
     public long keys() {
-        return keys;
-    }
-
-    /** Counts one pair of the result; returns false if the result has no room for it. */
-    boolean tryAdd(Version pair, boolean keyOnly) {
-        return tryAdd(pair.key().size(), keyOnly ? 0 : Version.valueSize(pair));
-    }
-
-    /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
-    void requireRoomFor(long pairs) {
-        exceeded |= pairs > keysMax - keys;
-    }
-
-    /** Whether a range may sort this many pairs at once. */
-    boolean hasRoomToSort(long pairs) {
-        // Only a streamed result can scan again, and this many pairs make it one.
-        long inlineKeys = sortsInPasses ? inlineBytes / SizeAccounting.OVERHEAD : 0;
-        return pairs <= Math.max(sortedKeysMax, inlineKeys) - sortedKeys;
-    }
-
-    /**
-     * Ends a scan that is certain to sort more {@code pairs} than passes may.
-     *
-     * @param cut whether the range has more pairs than its limit
-     */
-    void requireRoomForPasses(long pairs, boolean cut) {
-        if (!sortsInPasses
-                || (cut && forCommand)
-                || keysInPasses + pairs > (long) PASSES_MAX * keysPerPass()) {
-            sortLimitExceeded = true;
-            exceeded = true;
-        }
-    }
-
-    int keysPerPass() {
-        return Math.clamp(Math.ceilDiv(sortedKeysMax, PAGES_PER_SORT), 1, Integer.MAX_VALUE);
-    }
-
-    /** Notes that the writer builds the result, while all other commands wait. */
-    void startCommand() {
-        forCommand = true;
-    }
-
-    /** Counts the pairs of a range that is sorted in passes, and their cost. */
-    void addInPasses(long pairs, long cost) {
-        keysInPasses += pairs;
-        add(pairs, cost);
-    }
-
-    void addSorted(long pairs) {
-        sortedKeys += pairs;
-    }
-
-    boolean tryAdd(int keySize, int valueSize) {
-        return add(1, SizeAccounting.OVERHEAD + keySize + valueSize);
-    }
-
-    private boolean add(long pairs, long cost) {
-        bytes += cost;
-        keys += pairs;
-        exceeded |=
-                bytes > bytesMax
-                        || keys > keysMax
-                        || bytes - keys * SizeAccounting.OVERHEAD > payloadBytesMax;
-        return !exceeded;
-    }
-
-    /** Whether the result has outgrown what may be loaded at once. */
-    boolean isStreaming() {
-        return bytes > inlineBytes;
-    }
-
-    /** Whether the result has also outgrown what may be indexed. */
-    boolean isRescanning() {
-        return isStreaming() && keys > rescanKeys;
-    }
-
-    void addPin(Pin pin) {
-        pins.add(pin);
-    }
-
-    /** Builds a result. If that throws, the budget is as before and no new pin stays open. */
-    Result rollBackOnFailure(Supplier<Result> request) {
-        long bytesBefore = bytes;
-        long keysBefore = keys;
-        long scannedBefore = scanned;
-        long sortedBefore = sortedKeys;
-        long inPassesBefore = keysInPasses;
-        boolean exceededBefore = exceeded;
-        boolean sortExceededBefore = sortLimitExceeded;
-        pins.clear();
-        try {
-            return request.get();
-        } catch (RuntimeException failure) {
-            bytes = bytesBefore;
-            keys = keysBefore;
-            scanned = scannedBefore;
-            sortedKeys = sortedBefore;
-            keysInPasses = inPassesBefore;
-            exceeded = exceededBefore;
-            sortLimitExceeded = sortExceededBefore;
-            pins.forEach(Pin::close);
-            throw failure;
-        }
-    }
-
-    /** Counts one key that a range visits; returns false if the range has to stop. */
-    boolean tryScan() {
-        scanned++;
-        exceeded |= scanned > scannedMax;
-        return !exceeded;
+        return meter.keys();
     }
 }

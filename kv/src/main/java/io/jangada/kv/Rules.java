@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.command.TxnWriteSet;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;

@@ -6,6 +6,18 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.command.CommandExecutor;
+import io.jangada.kv.internal.command.QueryExecutor;
+import io.jangada.kv.internal.disk.EngineVersionStorage;
+import io.jangada.kv.internal.heap.HeapStorage;
+import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.lease.SortedLeases;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.mvcc.VersionStorage;
+import io.jangada.kv.internal.restore.OpenedStorage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,46 +42,28 @@ import java.util.List;
  */
 public final class Store {
 
-    static final long FIRST_WRITE_REVISION = 2;
-
     private final VersionStorage storage;
     private final LeaseTable leases;
-    private final RevisionWriter writer;
-    private final QuotaAlarm quotaAlarm;
-    private final long compactedBytesAtStart;
-    private final Object identity = new Object();
-
-    /** Makes versions visible: the writer writes it last, and every reader reads it first. */
-    private volatile long published;
-
-    private volatile long compacted;
-
-    /** The events of each revision up to this one are in key order, later ones in write order. */
-    private volatile long keyOrderUntil;
-
-    private volatile long bytes;
-    private volatile long keys;
-    private volatile long compactedBytes;
+    private final StoreHistory history;
+    private final CommandExecutor commands;
+    private final QueryExecutor queries;
 
     /** An empty store on the heap. */
     public Store() {
-        this(new HeapStorage(), StoreState.EMPTY, SortedLeases.EMPTY);
+        this(new OpenedStorage(new HeapStorage(), StoreState.EMPTY, SortedLeases.EMPTY));
     }
 
-    Store(VersionStorage storage, StoreState state, SortedLeases granted) {
-        this.storage = storage;
+    Store(OpenedStorage contents) {
+        StoreState state = contents.state();
+        storage = contents.storage();
+        history = new StoreHistory(storage, state);
         leases =
                 new LeaseTable(
                         storage,
-                        new LeaseTable.Snapshot(state.leaseKeeper(), state.leaseGrants(), granted));
-        writer = new RevisionWriter(storage, leases, state.revision(), state.totals());
-        quotaAlarm = new QuotaAlarm(state.full());
-        compactedBytesAtStart = writer.compactedBytes();
-        compacted = state.compactRevision();
-        keyOrderUntil = state.keyOrderUntil();
-        bytes = writer.bytes();
-        keys = writer.keys();
-        published = state.revision();
+                        new LeaseTable.Snapshot(
+                                state.leaseKeeper(), state.leaseGrants(), contents.leases()));
+        commands = new CommandExecutor(history, leases, state);
+        queries = new QueryExecutor(history);
     }
 
     /**
@@ -82,7 +76,7 @@ public final class Store {
      * @throws EngineException if the engine fails, is corrupt, or has the format of a later release
      */
     public static Store open(StorageEngine engine, long cacheBytes) {
-        return EngineStorage.open(engine, cacheBytes, true);
+        return new Store(EngineVersionStorage.open(engine, cacheBytes, true));
     }
 
     /**
@@ -92,7 +86,7 @@ public final class Store {
      * would undo; all other reads ignore those.
      */
     public static Store openReadOnly(StorageEngine engine, long cacheBytes) {
-        return EngineStorage.open(engine, cacheBytes, false);
+        return new Store(EngineVersionStorage.open(engine, cacheBytes, false));
     }
 
     /**
@@ -116,18 +110,7 @@ public final class Store {
      * engine is flushed, copied or read directly.
      */
     public void commitBuffered(WriteBatch ownerWrites) {
-        engineStorage()
-                .commitBuffered(
-                        new StoreState(
-                                published,
-                                compacted,
-                                keyOrderUntil,
-                                quotaAlarm.isFull(),
-                                writer.totals(),
-                                leases.keeper(),
-                                leases.grants(),
-                                leases.count()),
-                        ownerWrites);
+        EngineVersionStorage.of(history).commitBuffered(commands.state(), ownerWrites);
     }
 
     /**
@@ -137,24 +120,21 @@ public final class Store {
      * @throws IllegalStateException if the store is on the heap, or a command has thrown
      */
     public void writeCommits() {
-        engineStorage().writeCommits();
+        EngineVersionStorage.of(history).writeCommits();
     }
 
-    EngineStorage engineStorage() {
-        if (!(storage instanceof EngineStorage onEngine)) {
-            throw new IllegalStateException("a store on the heap has no engine to commit to");
-        }
-        return onEngine;
+    StoreHistory history() {
+        return history;
     }
 
     /** Whether the store is on an engine, so that reading keys may wait for the disk. */
     public boolean isOnDisk() {
-        return storage instanceof EngineStorage;
+        return storage.isOnDisk();
     }
 
     /** The engine that holds this store; null if it is on the heap. */
     public @Nullable StorageEngine engine() {
-        return storage instanceof EngineStorage onEngine ? onEngine.engine() : null;
+        return storage instanceof EngineVersionStorage onEngine ? onEngine.engine() : null;
     }
 
     /**
@@ -163,7 +143,7 @@ public final class Store {
      * never blocks or throws.
      */
     public @Nullable EngineException failure() {
-        return storage instanceof EngineStorage onEngine ? onEngine.failure() : null;
+        return storage instanceof EngineVersionStorage onEngine ? onEngine.failure() : null;
     }
 
     /**
@@ -193,159 +173,7 @@ public final class Store {
      * {@code budget}. The result is incomplete if the budget is exceeded afterwards.
      */
     public Result apply(Command command, long quotaBytes, ResultBudget budget) {
-        storage.startCommand();
-        budget.startCommand();
-        Result result = budget.rollBackOnFailure(() -> applyCommand(command, quotaBytes, budget));
-        storage.endCommand();
-        return result;
-    }
-
-    private Result applyCommand(Command command, long quotaBytes, ResultBudget budget) {
-        if (quotaAlarm.updateAndReject(command, bytes, quotaBytes)) {
-            return Refusal.NO_SPACE;
-        }
-        Result result =
-                switch (command) {
-                    case Put put -> put(put, budget);
-                    case DeleteRange delete -> writer.delete(delete, budget);
-                    case Txn txn -> write(txn, budget);
-                    case Compact compact -> compact(compact.revision());
-                    case LeaseGrant grant -> grant(grant);
-                    case LeaseRevoke revoke -> revoke(revoke);
-                    case LeaseKeeper keeper -> {
-                        leases.setKeeper(keeper.id());
-                        yield new Result.Done(published);
-                    }
-                    case LeaseCheckpoint checkpoint -> checkpoint(checkpoint);
-                    case Disarm ignored -> {
-                        quotaAlarm.disarm();
-                        yield new Result.Done(published);
-                    }
-                };
-        publish();
-        quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
-        return result;
-    }
-
-    private void publish() {
-        bytes = writer.bytes();
-        keys = writer.keys();
-        long revision = writer.endCommand();
-        if (revision != published) {
-            published = revision;
-        }
-    }
-
-    private Result put(Put put, ResultBudget budget) {
-        Refusal refusal = checkLease(put);
-        if (refusal == null) {
-            refusal = checkPrevious(put);
-        }
-        return refusal == null ? writer.put(put, budget) : refusal;
-    }
-
-    private Result write(Txn txn, ResultBudget budget) {
-        TxnPlan plan = TxnPlan.of(txn, writer.view());
-        Refusal refusal = plan.check(this::check);
-        return refusal == null
-                ? plan.run(operation -> execute(operation, budget), writer::revision)
-                : refusal;
-    }
-
-    /** Returns the reason to reject one operation on a transaction's path, or null. */
-    private @Nullable Refusal check(Operation operation) {
-        return switch (operation) {
-            case Range range -> checkReadable(range.revision(), published);
-            case Put put -> {
-                Refusal refusal = checkPrevious(put);
-                yield refusal == null ? checkLease(put) : refusal;
-            }
-            case DeleteRange ignored -> null;
-            case Txn ignored -> null;
-        };
-    }
-
-    private Result.Answer execute(Operation operation, ResultBudget budget) {
-        return switch (operation) {
-            case Range range -> {
-                RevisionView now = writer.view();
-                RevisionView view =
-                        range.revision() > 0
-                                ? new RevisionView(storage.reader(), range.revision())
-                                : now;
-                long revision = writer.revision();
-                yield budget.tryRead(() -> view.range(range, revision, compacted, budget))
-                        .orElseGet(() -> new Result.RangeResult(revision, List.of(), false, 0));
-            }
-            case Put put -> writer.put(put, budget);
-            case DeleteRange delete -> writer.delete(delete, budget);
-            case Txn ignored ->
-                    throw new IllegalArgumentException(
-                            "a nested transaction must be executed through its plan");
-        };
-    }
-
-    private @Nullable Refusal checkPrevious(Put put) {
-        return put.needsPrevious() && writer.liveVersion(put.key()) == null
-                ? Refusal.KEY_NOT_FOUND
-                : null;
-    }
-
-    private @Nullable Refusal checkLease(Put put) {
-        return put.lease() == 0 || leases.has(put.lease()) ? null : Refusal.LEASE_NOT_FOUND;
-    }
-
-    private Result grant(LeaseGrant grant) {
-        if (grant.id() == 0 || leases.has(grant.id())) {
-            return Refusal.LEASE_EXISTS;
-        }
-        leases.grant(grant.id(), Math.clamp(grant.ttl(), 1, Rules.TTL_MAX));
-        return new Result.Done(published);
-    }
-
-    private Result revoke(LeaseRevoke revoke) {
-        if (revoke.keeper() != 0 && !leases.isKeeper(revoke.keeper())) {
-            return Refusal.NOT_KEEPER;
-        }
-        if (!leases.has(revoke.id())) {
-            return Refusal.LEASE_NOT_FOUND;
-        }
-        LeaseTable.Snapshot before = leases.snapshot();
-        try {
-            writer.revoke(revoke.id());
-        } catch (EngineException failure) {
-            leases.undoRemove(before);
-            throw failure;
-        }
-        return new Result.Done(writer.revision());
-    }
-
-    private Result checkpoint(LeaseCheckpoint checkpoint) {
-        if (!leases.isKeeper(checkpoint.keeper())) {
-            return Refusal.NOT_KEEPER;
-        }
-        checkpoint.leases().forEach(one -> leases.setRemaining(one.id(), one.seconds()));
-        return new Result.Done(published);
-    }
-
-    private @Nullable Refusal checkReadable(long revision, long current) {
-        if (revision > current) {
-            return Refusal.FUTURE_REVISION;
-        }
-        return revision > 0 && revision < compacted ? Refusal.COMPACTED : null;
-    }
-
-    private Result compact(long revision) {
-        if (revision <= compacted) {
-            return Refusal.COMPACTED;
-        }
-        if (revision > published) {
-            return Refusal.FUTURE_REVISION;
-        }
-        writer.compact(revision);
-        compacted = revision;
-        compactedBytes = writer.compactedBytes() - compactedBytesAtStart;
-        return new Result.CompactResult(published);
+        return commands.apply(command, quotaBytes, budget.meter);
     }
 
     /**
@@ -361,7 +189,7 @@ public final class Store {
      * @return whether more can be freed now
      */
     public boolean collectGarbage(int steps) {
-        return storage.collectGarbage(compacted, steps);
+        return storage.collectGarbage(history.compactRevision(), steps);
     }
 
     /**
@@ -385,7 +213,7 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result range(Range range, ResultBudget budget) {
-        return range(storage.reader(), range, budget);
+        return queries.range(storage.reader(), range, budget.meter);
     }
 
     /**
@@ -394,28 +222,10 @@ public final class Store {
      */
     public @Nullable Result tryRange(Range range, ResultBudget budget) {
         try {
-            return budget.rollBackOnFailure(() -> range(storage.cachedReader(), range, budget));
+            return budget.meter.rollBackOnFailure(
+                    () -> queries.range(storage.cachedReader(), range, budget.meter));
         } catch (NotCachedException onDisk) {
             return null;
-        }
-    }
-
-    private Result range(VersionReader reader, Range range, ResultBudget budget) {
-        if (range.revision() <= 0) {
-            try (Pin now = pin()) {
-                return new RevisionView(reader, now.revision())
-                        .range(range, now.revision(), budget);
-            }
-        }
-        long current = published;
-        Refusal refusal = checkReadable(range.revision(), current);
-        if (refusal != null) {
-            return refusal;
-        }
-        try (Pin pinned = tryPin(range.revision())) {
-            return pinned == null
-                    ? Refusal.COMPACTED
-                    : new RevisionView(reader, range.revision()).range(range, current, budget);
         }
     }
 
@@ -433,7 +243,8 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result txn(Txn txn, ResultBudget budget) {
-        return budget.rollBackOnFailure(() -> txn(storage.reader(), txn, budget));
+        return budget.meter.rollBackOnFailure(
+                () -> queries.txn(storage.reader(), txn, budget.meter));
     }
 
     /**
@@ -442,79 +253,22 @@ public final class Store {
      */
     public @Nullable Result tryTxn(Txn txn, ResultBudget budget) {
         try {
-            return budget.rollBackOnFailure(() -> txn(storage.cachedReader(), txn, budget));
+            return budget.meter.rollBackOnFailure(
+                    () -> queries.txn(storage.cachedReader(), txn, budget.meter));
         } catch (NotCachedException onDisk) {
             return null;
         }
     }
 
-    private Result txn(VersionReader reader, Txn txn, ResultBudget budget) {
-        if (!txn.isReadOnly()) {
-            throw new IllegalArgumentException(
-                    "the transaction is not read-only; apply it as a command");
-        }
-        try (Pin now = pin()) {
-            long current = now.revision();
-            TxnPlan plan = TxnPlan.of(txn, new RevisionView(reader, current));
-            Refusal refusal = plan.check(operation -> checkReadable(operation, current));
-            if (refusal != null) {
-                return refusal;
-            }
-            // Pinning the oldest revision that is read protects the later ones too.
-            try (Pin oldest = tryPin(plan.oldestRead(current))) {
-                return oldest == null
-                        ? Refusal.COMPACTED
-                        : plan.run(
-                                operation -> read(reader, operation, now, budget), () -> current);
-            }
-        }
-    }
-
-    private @Nullable Refusal checkReadable(Operation operation, long current) {
-        return operation instanceof Range range ? checkReadable(range.revision(), current) : null;
-    }
-
-    private static Result.Answer read(
-            VersionReader reader, Operation operation, Pin now, ResultBudget budget) {
-        if (!(operation instanceof Range range)) {
-            throw new IllegalArgumentException("a read-only transaction may contain only ranges");
-        }
-        long at = range.revision() > 0 ? range.revision() : now.revision();
-        return new RevisionView(reader, at).range(range, now.revision(), budget);
-    }
-
     /** Pins the current revision. The caller must close the pin. */
     public Pin pin() {
-        while (true) {
-            // Fails only if a compaction passed this revision meanwhile, so there is a newer one.
-            Pin pin = tryPin(published);
-            if (pin != null) {
-                return pin;
-            }
-        }
+        return new Pin(history.pin());
     }
 
     /** Pins a revision; returns null if it is below 1, compacted or in the future. */
     public @Nullable Pin pin(long revision) {
-        boolean readable = revision >= 1 && revision >= compacted && revision <= published;
-        return readable ? tryPin(revision) : null;
-    }
-
-    /**
-     * Pins a revision, even a compacted one; returns null if its versions may have been removed.
-     */
-    @Nullable Pin tryPin(long revision) {
-        return storage.pins().tryPin(revision) ? new Pin(storage, revision) : null;
-    }
-
-    /** The events from {@code revision} on. The caller must have pinned it. */
-    EventCursor changes(long revision) {
-        return new EventCursor(storage.reader(), revision, () -> keyOrderUntil);
-    }
-
-    /** The rest of a pinned revision from {@code mark} on. */
-    EventCursor changes(EventCursor.Mark mark) {
-        return new EventCursor(storage.reader(), mark);
+        RevisionPin pin = history.pin(revision);
+        return pin == null ? null : new Pin(pin);
     }
 
     /**
@@ -523,30 +277,7 @@ public final class Store {
      * agree with those that were not. Only the writer may call this, between commands.
      */
     public void sortPastEventsByKey() {
-        keyOrderUntil = published;
-    }
-
-    /**
-     * The version that {@code change} replaced. The caller must have pinned the revision before it.
-     */
-    @Nullable KeyValue previousVersion(Version change) {
-        Version old = peekPreviousVersion(change);
-        return old == null ? null : load(old);
-    }
-
-    /** As {@link #previousVersion}, but does not read the value. */
-    @Nullable Version peekPreviousVersion(Version change) {
-        Version old = storage.reader().before(change);
-        return old == null || old.isTombstone() ? null : old;
-    }
-
-    /** Returns {@code version} with its value. The caller must have pinned it. */
-    KeyValue load(Version version) {
-        return storage.reader().load(version);
-    }
-
-    RevisionView view(Pin pin) {
-        return pin.view();
+        history.sortPastEventsByKey();
     }
 
     /**
@@ -555,15 +286,16 @@ public final class Store {
      */
     public Image snapshot() {
         // The floor is never above the compact revision, so pinning that always succeeds.
-        Pin pin = requireNonNull(tryPin(compacted));
+        RevisionPin pin = requireNonNull(history.tryPin(history.compactRevision()));
         return new Image(
                 pin,
                 storage.reader(pin),
-                keyOrderUntil,
-                published,
-                quotaAlarm.isFull(),
+                history.keyOrderUntil(),
+                history.revision(),
+                isFull(),
                 leases.snapshot(),
-                !(storage instanceof EngineStorage onEngine) || onEngine.hasGarbage(compacted),
+                !(storage instanceof EngineVersionStorage onEngine)
+                        || onEngine.hasGarbage(history.compactRevision()),
                 true);
     }
 
@@ -573,11 +305,6 @@ public final class Store {
     @Deprecated
     public Image image() {
         return snapshot();
-    }
-
-    /** Stands for this store where a reference would keep it in memory after it is replaced. */
-    Object identity() {
-        return identity;
     }
 
     /** Returns the number of leases ever granted. */
@@ -646,12 +373,12 @@ public final class Store {
 
     /** The revision of the last change; 1 in an empty store. */
     public long revision() {
-        return published;
+        return history.revision();
     }
 
     /** The oldest revision that can be read; -1 before the first compaction. */
     public long compactRevision() {
-        return compacted;
+        return history.compactRevision();
     }
 
     /**
@@ -660,7 +387,7 @@ public final class Store {
      * regardless of pins and garbage collection.
      */
     public long bytes() {
-        return bytes;
+        return commands.bytes();
     }
 
     /**
@@ -668,18 +395,18 @@ public final class Store {
      * this grows by while a {@link #snapshot} is open is not freed until it is closed.
      */
     public long compactedBytes() {
-        return compactedBytes;
+        return commands.compactedBytes();
     }
 
     /** The number of live keys. */
     public long keys() {
-        return keys;
+        return commands.keys();
     }
 
     /**
      * Whether the quota alarm is raised, so that writes are rejected with {@link Refusal#NO_SPACE}.
      */
     public boolean isFull() {
-        return quotaAlarm.isFull();
+        return commands.isFull();
     }
 }

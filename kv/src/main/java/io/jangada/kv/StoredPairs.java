@@ -1,5 +1,11 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.StoredValue;
+import io.jangada.kv.internal.record.VersionIndex;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.AbstractList;
@@ -35,15 +41,15 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     private final VersionIndex versions;
     private final long bytes;
     private final boolean keysOnly;
-    private final EngineVersionReader reader;
-    private final Pin pin;
+    private final VersionReader reader;
+    private final RevisionPin pin;
 
     StoredPairs(
             VersionIndex versions,
             long bytes,
             boolean keysOnly,
-            EngineVersionReader reader,
-            Pin pin) {
+            VersionReader reader,
+            RevisionPin pin) {
         this.versions = versions;
         this.bytes = bytes;
         this.keysOnly = keysOnly;
@@ -97,8 +103,8 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     @Override
     public KeyValue get(int index) {
         pin.requireOpen();
-        StoredVersion version = versions.version(index);
-        return keysOnly ? Version.withValue(version, Value.EMPTY) : reader.load(version);
+        KeyVersion version = versions.version(index);
+        return keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : reader.load(version);
     }
 
     @Override

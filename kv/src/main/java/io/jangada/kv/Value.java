@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.StoredValue;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;

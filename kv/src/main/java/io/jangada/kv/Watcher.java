@@ -1,6 +1,7 @@
 package io.jangada.kv;
 
-import org.jspecify.annotations.Nullable;
+import io.jangada.kv.internal.watch.EventFilter;
+import io.jangada.kv.internal.watch.Subscription;
 
 import java.util.List;
 
@@ -50,29 +51,7 @@ public final class Watcher {
         }
     }
 
-    enum State {
-        /** Receives changes as they are made. */
-        SYNCED,
-        /** Is catching up on past changes. */
-        UNSYNCED,
-        /** Its listener declined events and has not resumed. */
-        PAUSED,
-        REMOVED
-    }
-
-    final EventFilter filter;
-    final Listener listener;
-
-    /**
-     * The first revision not yet delivered; not updated while synced. Owned by the dispatching
-     * thread.
-     */
-    long nextRevision;
-
-    State state = State.UNSYNCED;
-
-    /** Where its events are in the last large revision, so that a resume does not search again. */
-    @Nullable EventLocation located;
+    final Subscription subscription;
 
     /**
      * Creates a watcher of puts and deletions, with their previous versions.
@@ -84,9 +63,7 @@ public final class Watcher {
     }
 
     private Watcher(EventFilter filter, long from, Listener listener) {
-        this.filter = filter;
-        this.nextRevision = from;
-        this.listener = listener;
+        subscription = new Subscription(filter, from, listener, StoredEvents::new);
     }
 
     /**
@@ -94,30 +71,23 @@ public final class Watcher {
      * read for each. Call this and the other {@code without} methods before {@link Watches#add}.
      */
     public Watcher withoutPrevious() {
-        return with(filter.puts(), filter.deletes(), false);
+        return with(subscription.filter.puts(), subscription.filter.deletes(), false);
     }
 
     /** Returns a new watcher that receives no puts. */
     public Watcher withoutPuts() {
-        return with(false, filter.deletes(), filter.previous());
+        return with(false, subscription.filter.deletes(), subscription.filter.previous());
     }
 
     /** Returns a new watcher that receives no deletions. */
     public Watcher withoutDeletes() {
-        return with(filter.puts(), false, filter.previous());
-    }
-
-    /** Returns {@link #located} if that is about the next revision in {@code store}, or null. */
-    @Nullable EventLocation locationOfNext(Store store) {
-        return located != null
-                        && located.revision() == nextRevision
-                        && located.storeIdentity().equals(store.identity())
-                ? located
-                : null;
+        return with(subscription.filter.puts(), false, subscription.filter.previous());
     }
 
     private Watcher with(boolean puts, boolean deletes, boolean previous) {
         return new Watcher(
-                new EventFilter(filter.span(), puts, deletes, previous), nextRevision, listener);
+                new EventFilter(subscription.filter.span(), puts, deletes, previous),
+                subscription.nextRevision,
+                subscription.listener);
     }
 }

@@ -6,7 +6,12 @@
  * range). Requests are the {@link Command}s and {@link Range}; {@link Rules} validates them, and
  * {@link Store} executes them and returns a {@link Result}. A {@link Pin} keeps a revision
  * readable, {@link Watches} dispatches changes, {@link Image} is a snapshot, and {@link Assembly}
- * restores one. {@code kv/DESIGN.md} describes the internal classes.
+ * restores one.
+ *
+ * <p>These types are facades. Behind them, {@code internal.command} executes requests and {@code
+ * internal.watch} dispatches events, both over the interfaces of {@code internal.mvcc}. {@code
+ * internal.disk} and {@code internal.heap} implement those, and only {@link Store} and {@link
+ * Assembly} choose between the two.
  */
 @NullMarked
 package io.jangada.kv;

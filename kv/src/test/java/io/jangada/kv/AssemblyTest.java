@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;

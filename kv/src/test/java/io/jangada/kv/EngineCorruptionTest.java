@@ -16,6 +16,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.record.Records;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

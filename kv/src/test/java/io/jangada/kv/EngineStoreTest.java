@@ -17,6 +17,8 @@ import io.jangada.kv.Compare.Target;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.mvcc.EventCursor;
+import io.jangada.kv.internal.record.Records;
 
 import org.junit.jupiter.api.Test;
 
@@ -116,7 +118,7 @@ final class EngineStoreTest {
         store.range(newestKeys.withKeysOnly());
         store.txn(new Txn(List.of(version), List.of(), List.of()));
         store.txn(new Txn(List.of(version, version, version), List.of(), List.of()));
-        assertThat(store.changes(2).peekVersion()).isNotNull();
+        assertThat(store.history().changes(2).peekVersion()).isNotNull();
         apply(store, DeleteRange.of(StoreFixtures.span("k", "k100010")));
         assertThat(engine.calls).doesNotContain("get VALUES");
 
@@ -131,13 +133,13 @@ final class EngineStoreTest {
         commit();
         collectAllGarbage(store);
         restart();
-        EventCursor cursor = store.changes(4);
+        EventCursor cursor = store.history().changes(4);
         assertThat(cursor.peek()).isNotNull();
         cursor.advance();
         engine.calls.clear();
 
         assertThat(cursor.peek()).isNull();
-        assertThat(store.changes(5).peek()).isNull();
+        assertThat(store.history().changes(5).peek()).isNull();
         assertThat(store.collectGarbage(100)).isFalse();
         assertThat(engine.calls).isEmpty();
     }

@@ -11,6 +11,9 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.mvcc.EventCursor;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.record.Records;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -314,12 +317,15 @@ final class EngineTwinTest {
 
         private static List<Event> events(Store store, long from) {
             List<Event> events = new ArrayList<>();
-            EventCursor cursor = store.changes(from);
-            for (Version change = cursor.peekVersion();
+            EventCursor cursor = store.history().changes(from);
+            for (KeyVersion change = cursor.peekVersion();
                     change != null;
                     change = cursor.peekVersion()) {
-                KeyValue prev = change.modRevision() > from ? store.previousVersion(change) : null;
-                events.add(new Event(store.load(change), prev));
+                KeyValue prev =
+                        change.modRevision() > from
+                                ? store.history().previousVersion(change)
+                                : null;
+                events.add(new Event(store.history().load(change), prev));
                 cursor.advance();
             }
             return events;

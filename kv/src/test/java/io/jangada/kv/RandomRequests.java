@@ -15,13 +15,13 @@ import java.util.function.Supplier;
  * Generates requests deterministically from a seed, over so few keys and revisions that they often
  * conflict.
  */
-final class RandomRequests {
+public final class RandomRequests {
 
     private final Random random;
     private final String padding;
     private long revision = 1;
 
-    RandomRequests(Random random) {
+    public RandomRequests(Random random) {
         this(random, "");
     }
 
@@ -32,12 +32,12 @@ final class RandomRequests {
     }
 
     /** Makes later requests use revisions near this one. */
-    void around(long newRevision) {
+    public void around(long newRevision) {
         revision = newRevision;
     }
 
     /** A command that passes validation. */
-    Command command() {
+    public Command command() {
         Limits limits = new Limits(Long.MAX_VALUE, 128);
         while (true) {
             Command command = unchecked();
@@ -97,7 +97,7 @@ final class RandomRequests {
                 Span.ALL, any.revision(), any.limit(), sort, any.filter(), any.keysOnly(), false);
     }
 
-    Put put() {
+    public Put put() {
         boolean ignoreValue = random.nextInt(6) == 0;
         boolean ignoreLease = random.nextInt(6) == 0;
         long lease = random.nextInt(5) == 0 && !ignoreLease ? leaseId() : 0;
@@ -130,7 +130,7 @@ final class RandomRequests {
         };
     }
 
-    Compare compare() {
+    public Compare compare() {
         Compare.Target target = one(Compare.Target.values());
         Relation relation = one(Relation.values());
         return switch (target) {

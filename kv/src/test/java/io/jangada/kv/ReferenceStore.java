@@ -7,6 +7,7 @@ import io.jangada.kv.Result.Done;
 import io.jangada.kv.Result.PutResult;
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
+import io.jangada.kv.internal.mvcc.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
 
@@ -302,7 +303,7 @@ final class ReferenceStore {
             kvs = kvs.subList(0, Math.toIntExact(range.limit()));
         }
         if (range.keysOnly()) {
-            kvs.replaceAll(KeyValue::withoutValue);
+            kvs.replaceAll(kv -> KeyVersion.withValue(kv, Value.EMPTY));
         }
         return new RangeResult(currentRevision(), kvs, more, all.size());
     }

@@ -7,6 +7,8 @@ import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.Comparator;

@@ -1,5 +1,11 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.ApiAccess;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,11 +17,11 @@ final class RetainedVersions {
     /** Every version of every key, deletions too, oldest first. */
     static List<KeyValue> versions(Store store) {
         List<KeyValue> versions = new ArrayList<>();
-        try (Pin pin = store.pin()) {
-            VersionReader reader = store.view(pin).versions();
+        try (RevisionPin pin = ApiAccess.get().history(store).pin()) {
+            VersionReader reader = pin.view().versions();
             for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
                 int first = versions.size();
-                Version version = history.at(Long.MAX_VALUE);
+                KeyVersion version = history.at(Long.MAX_VALUE);
                 while (version != null) {
                     versions.add(first, reader.load(version));
                     version = history.at(version.modRevision() - 1);

@@ -2,6 +2,8 @@ package io.jangada.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.internal.mvcc.KeyVersion;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -74,7 +76,7 @@ record SnapshotContents(
 
     private static List<?> sizes(List<KeyValue> versions) {
         return versions.stream()
-                .map(kv -> List.of(Version.withValue(kv, Value.EMPTY), kv.value().size()))
+                .map(kv -> List.of(KeyVersion.withValue(kv, Value.EMPTY), kv.value().size()))
                 .toList();
     }
 

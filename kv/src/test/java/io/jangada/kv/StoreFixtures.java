@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Short factory methods and helpers for the store's tests. */
-final class StoreFixtures {
+public final class StoreFixtures {
 
     static final long QUOTA = 1L << 40;
 
@@ -28,7 +28,7 @@ final class StoreFixtures {
         return Span.of(Key.of(key), Key.of(end));
     }
 
-    static Put put(String key, String value) {
+    public static Put put(String key, String value) {
         return Put.of(Key.of(key), Value.of(value));
     }
 
@@ -48,7 +48,7 @@ final class StoreFixtures {
         return Compare.of(singleKey(key), target, relation, number);
     }
 
-    static Txn txn(Operation... operations) {
+    public static Txn txn(Operation... operations) {
         return new Txn(List.of(), List.of(operations), List.of());
     }
 
@@ -56,7 +56,7 @@ final class StoreFixtures {
         return new Txn(List.of(compare), success, failure);
     }
 
-    static Result apply(Store store, Command command) {
+    public static Result apply(Store store, Command command) {
         return store.apply(command, QUOTA);
     }
 
@@ -71,7 +71,7 @@ final class StoreFixtures {
         return (DeleteResult) apply(store, delete);
     }
 
-    static TxnResult applyTxn(Store store, Txn txn) {
+    public static TxnResult applyTxn(Store store, Txn txn) {
         return (TxnResult) apply(store, txn);
     }
 

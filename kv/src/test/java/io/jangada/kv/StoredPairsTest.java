@@ -13,6 +13,7 @@ import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.record.PackedVersions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

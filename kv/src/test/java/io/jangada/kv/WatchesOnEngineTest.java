@@ -21,6 +21,7 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.watch.EventCollector;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -427,7 +427,8 @@ final class WatchesTest {
             long from = begins.get(i);
             List<String> expected =
                     witness.received.stream()
-                            .filter(text -> isOf(text, listener.watcher.filter.span(), from))
+                            .filter(text ->
+                                    isOf(text, listener.watcher.subscription.filter.span(), from))
                             .toList();
             List<String> received = keysOf(listener.received);
             if (listener.compacted == -2) {

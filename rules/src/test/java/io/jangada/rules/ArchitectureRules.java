@@ -270,6 +270,22 @@ final class ArchitectureRules {
                 .allowEmptyShould(true);
     }
 
+    /** Outside the package {@code fenced}, only the top-level classes {@code gates} may use it. */
+    static ArchRule onlyUsedThrough(String fenced, Set<String> gates) {
+        return classes()
+                .that(
+                        DescribedPredicate.<JavaClass>describe(
+                                "are outside " + fenced,
+                                type ->
+                                        !type.getPackageName().equals(fenced)
+                                                && !gates.contains(
+                                                        outermost(type).getSimpleName())))
+                .should(
+                        new ForbiddenDependency(
+                                "is fenced off", type -> type.getPackageName().equals(fenced)))
+                .allowEmptyShould(true);
+    }
+
     /** Checks the layering of the modules, whatever their poms allow. */
     static ArchRule onlyDependOn(
             Set<ProjectModule> reach, Map<String, ProjectModule> moduleOfClass) {
@@ -395,6 +411,11 @@ final class ArchitectureRules {
         @Override
         public void check(JavaClass type, ConditionEvents events) {
             List<JavaType> header = new ArrayList<>(type.getInterfaces());
+            // The heap storage keeps KeyValues as its versions, without a wrapper for each.
+            // KeyValue declares all methods of that interface itself, so a user never needs it.
+            if (type.getName().equals("io.jangada.kv.KeyValue")) {
+                header.removeIf(each -> each.getName().endsWith(".mvcc.KeyVersion"));
+            }
             type.getSuperclass().ifPresent(header::add);
             header.addAll(type.getTypeParameters());
             report(type.getName(), header.stream().flatMap(this::rawTypes), events);

@@ -213,6 +213,25 @@ final class ArchitectureTest {
     }
 
     @Test
+    void clusterVersion1IsKnownOnlyWhereTheStoreIsChosen() {
+        JavaClasses all = ProjectModule.everything();
+        ArchitectureRules.onlyUsedThrough(
+                        "io.jangada.kv.internal.heap", Set.of("Store", "Assembly"))
+                .check(all);
+        ArchitectureRules.onlyUsedThrough(
+                        "io.jangada.database.internal.legacy", Set.of("DurableDatabase"))
+                .check(all);
+    }
+
+    @Test
+    void detectsUseOfFencedPackage() {
+        String fenced = Two.class.getPackageName();
+        assertReported(
+                ArchitectureRules.onlyUsedThrough(fenced, Set.of()), One.class, "fenced off");
+        assertClean(ArchitectureRules.onlyUsedThrough(fenced, Set.of("One")), One.class);
+    }
+
+    @Test
     void packagesHaveNoCycles() {
         ArchitectureRules.noCycles().check(ProjectModule.everything());
         assertReported(

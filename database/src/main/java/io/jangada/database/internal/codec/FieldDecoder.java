@@ -1,0 +1,112 @@
+package io.jangada.database.internal.codec;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.Span;
+import io.jangada.kv.Value;
+
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+
+/**
+ * Reads the varints and byte strings of a command or snapshot record. It accepts only what {@link
+ * FieldEncoder} writes, and allocates at most a small multiple of the input size.
+ */
+public final class FieldDecoder {
+
+    private final ByteBuffer source;
+    private final Function<String, RuntimeException> errorFactory;
+
+    /**
+     * Starts reading {@code source}.
+     *
+     * @param errorFactory creates the exception to throw from a description of the error
+     */
+    public FieldDecoder(ByteBuffer source, Function<String, RuntimeException> errorFactory) {
+        this.source = source;
+        this.errorFactory = errorFactory;
+    }
+
+    public int oneByte() {
+        if (!source.hasRemaining()) {
+            throw malformed("unexpected end of input");
+        }
+        return Byte.toUnsignedInt(source.get());
+    }
+
+    /** Reads a byte in which only the bits of {@code known} may be set. */
+    public int flags(int known) {
+        int flags = oneByte();
+        if ((flags & ~known) != 0) {
+            throw malformed("unknown bits in flags " + flags);
+        }
+        return flags;
+    }
+
+    public long unsigned() {
+        long number = 0;
+        for (int shift = 0; shift < 64; shift += 7) {
+            int part = oneByte();
+            long bits = part & 0x7f;
+            boolean tooLarge = shift == 63 && bits > 1;
+            boolean tooLong = part == 0 && shift > 0;
+            if (tooLarge || tooLong) {
+                throw malformed("a varint exceeds 64 bits or is not in its shortest form");
+            }
+            number |= bits << shift;
+            if (part < 0x80) {
+                return number;
+            }
+        }
+        throw malformed("a varint exceeds 64 bits");
+    }
+
+    public long signed() {
+        long number = unsigned();
+        return (number >>> 1) ^ -(number & 1);
+    }
+
+    /** Reads a length, or a number of items of at least one byte each. */
+    public int count() {
+        long count = unsigned();
+        if (count < 0 || count > source.remaining()) {
+            throw malformed(
+                    "count " + Long.toUnsignedString(count) + " exceeds the remaining input");
+        }
+        return (int) count;
+    }
+
+    public Key key() {
+        return Key.copyOf(byteString());
+    }
+
+    public Value value() {
+        return Value.copyOf(byteString());
+    }
+
+    private ByteBuffer byteString() {
+        int size = count();
+        ByteBuffer bytes = source.slice(source.position(), size);
+        source.position(source.position() + size);
+        return bytes;
+    }
+
+    public Span span() {
+        return new Span(key(), key());
+    }
+
+    /** The number of unread bytes. */
+    public int remaining() {
+        return source.remaining();
+    }
+
+    /** Checks that all input was read. */
+    public void requireEnd() {
+        if (source.hasRemaining()) {
+            throw malformed(source.remaining() + " unexpected trailing bytes");
+        }
+    }
+
+    public RuntimeException malformed(String what) {
+        return errorFactory.apply(what + ", before byte " + source.position());
+    }
+}

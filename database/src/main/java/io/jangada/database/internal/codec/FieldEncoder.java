@@ -1,0 +1,85 @@
+package io.jangada.database.internal.codec;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.Span;
+import io.jangada.kv.Value;
+import io.jangada.raft.Bytes;
+
+import java.nio.ByteBuffer;
+
+/** Writes the varints and byte strings of a command or snapshot record into a growing buffer. */
+public final class FieldEncoder {
+
+    /** Room for the numbers after a large value, which would otherwise double the buffer. */
+    private static final int SPARE_BYTES = 256;
+
+    private ByteBuffer target = ByteBuffer.allocate(SPARE_BYTES);
+
+    public void oneByte(int number) {
+        ensureCapacity(1).put((byte) number);
+    }
+
+    /**
+     * Writes a varint: seven bits per byte, lowest first, with the top bit set on all but the last.
+     */
+    public void unsigned(long number) {
+        ByteBuffer to = ensureCapacity(10);
+        long rest = number;
+        while ((rest & ~0x7fL) != 0) {
+            to.put((byte) (rest | 0x80));
+            rest >>>= 7;
+        }
+        to.put((byte) rest);
+    }
+
+    /** Writes a zigzag varint (0, -1, 1, -2, …), so that small numbers of either sign are short. */
+    public void signed(long number) {
+        unsigned((number << 1) ^ (number >> 63));
+    }
+
+    public void key(Key key) {
+        unsigned(key.size());
+        ensureCapacity(key.size()).put(key.buffer());
+    }
+
+    public void value(Value value) {
+        unsigned(value.size());
+        ensureCapacity(value.size()).put(value.buffer());
+    }
+
+    public void span(Span span) {
+        key(span.key());
+        key(span.end());
+    }
+
+    /**
+     * Starts a record with a four-byte length prefix; returns the value to pass to {@link
+     * #endRecord}.
+     */
+    public int beginRecord() {
+        int start = target.position();
+        ensureCapacity(Integer.BYTES).putInt(0);
+        return start;
+    }
+
+    public void endRecord(int start) {
+        target.putInt(start, target.position() - start - Integer.BYTES);
+    }
+
+    /** The number of bytes written so far. */
+    public int size() {
+        return target.position();
+    }
+
+    private ByteBuffer ensureCapacity(int size) {
+        if (target.remaining() < size) {
+            int capacity = Math.max(2 * target.capacity(), target.position() + size + SPARE_BYTES);
+            target = ByteBuffer.allocate(capacity).put(target.flip());
+        }
+        return target;
+    }
+
+    public Bytes bytes() {
+        return Bytes.copyOf(target.flip());
+    }
+}

@@ -1,0 +1,60 @@
+package io.jangada.database.internal.engine;
+
+import io.jangada.database.internal.codec.DecodedCommand;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Store;
+
+/** Applies commands to a store, and paces its garbage collection by them. */
+public final class CommandApplier {
+    /**
+     * Garbage collection steps after each command: a fixed number, plus some for each change that
+     * it made. A key that is put and then deleted makes two changes, so three steps per change keep
+     * collection ahead of writing.
+     */
+    private static final int GC_STEPS = 4;
+
+    private static final int GC_STEPS_PER_CHANGE = 3;
+
+    /** The maximum number of steps after one command, however many keys it deleted. */
+    public static final int GC_STEPS_MAX = 1024;
+
+    /**
+     * Large commands earn extra steps. Otherwise a backlog of small changes could delay the
+     * collection of large compacted values until they fill the heap.
+     */
+    private static final int GC_BYTES_PER_STEP = 128;
+
+    private CommandApplier() {}
+
+    /** Applies an authorized command, then the garbage collection that it has earned. */
+    public static Result applyTo(
+            Store store, DecodedCommand proposed, int encodedBytes, ResultBudget budget) {
+        Result result = store.apply(proposed.command(), proposed.quotaBytes(), budget);
+        store.collectGarbage(gcSteps(countChanges(result)) + encodedBytes / GC_BYTES_PER_STEP);
+        return result;
+    }
+
+    private static int gcSteps(long changes) {
+        return (int) Math.min(GC_STEPS_MAX, GC_STEPS + GC_STEPS_PER_CHANGE * changes);
+    }
+
+    private static long countChanges(Result result) {
+        return switch (result) {
+            case Result.PutResult ignored -> 1;
+            case Result.DeleteResult delete -> delete.deleted();
+            case Result.TxnResult txn -> {
+                long changes = 0;
+                for (Result.Answer answer : txn.results()) {
+                    changes += countChanges(answer);
+                }
+                yield changes;
+            }
+            case Result.RangeResult ignored -> 0;
+            case Result.CompactResult ignored -> 0;
+            case Result.Done ignored -> 0;
+            case Refusal ignored -> 0;
+        };
+    }
+}

@@ -1,0 +1,5 @@
+/** The database in a storage engine: commits, checkpoints, copying and restoring. */
+@NullMarked
+package io.jangada.database.internal.engine;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,229 @@
+package io.jangada.kv.internal.command;
+
+import io.jangada.kv.Command;
+import io.jangada.kv.Compact;
+import io.jangada.kv.DeleteRange;
+import io.jangada.kv.Disarm;
+import io.jangada.kv.LeaseCheckpoint;
+import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.LeaseKeeper;
+import io.jangada.kv.LeaseRevoke;
+import io.jangada.kv.Operation;
+import io.jangada.kv.Put;
+import io.jangada.kv.Range;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.Rules;
+import io.jangada.kv.Txn;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.RevisionView;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.mvcc.VersionStorage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Checks and applies each command, then publishes its revision. Any thread may read the sizes. */
+public final class CommandExecutor {
+    private final StoreHistory history;
+    private final VersionStorage storage;
+    private final LeaseTable leases;
+    private final RevisionWriter writer;
+    private final QuotaAlarm quotaAlarm;
+    private final long compactedBytesAtStart;
+
+    private volatile long bytes;
+    private volatile long keys;
+    private volatile long compactedBytes;
+
+    public CommandExecutor(StoreHistory history, LeaseTable leases, StoreState state) {
+        this.history = history;
+        this.leases = leases;
+        storage = history.storage();
+        writer = new RevisionWriter(storage, leases, state.revision(), state.totals());
+        quotaAlarm = new QuotaAlarm(state.full());
+        compactedBytesAtStart = writer.compactedBytes();
+        bytes = writer.bytes();
+        keys = writer.keys();
+    }
+
+    public Result apply(Command command, long quotaBytes, ResultMeter budget) {
+        storage.startCommand();
+        budget.startCommand();
+        Result result = budget.rollBackOnFailure(() -> applyCommand(command, quotaBytes, budget));
+        storage.endCommand();
+        return result;
+    }
+
+    private Result applyCommand(Command command, long quotaBytes, ResultMeter budget) {
+        if (quotaAlarm.updateAndReject(command, bytes, quotaBytes)) {
+            return Refusal.NO_SPACE;
+        }
+        Result result =
+                switch (command) {
+                    case Put put -> put(put, budget);
+                    case DeleteRange delete -> writer.delete(delete, budget);
+                    case Txn txn -> write(txn, budget);
+                    case Compact compact -> compact(compact.revision());
+                    case LeaseGrant grant -> grant(grant);
+                    case LeaseRevoke revoke -> revoke(revoke);
+                    case LeaseKeeper keeper -> {
+                        leases.setKeeper(keeper.id());
+                        yield new Result.Done(history.revision());
+                    }
+                    case LeaseCheckpoint checkpoint -> checkpoint(checkpoint);
+                    case Disarm ignored -> {
+                        quotaAlarm.disarm();
+                        yield new Result.Done(history.revision());
+                    }
+                };
+        publish();
+        quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
+        return result;
+    }
+
+    private void publish() {
+        bytes = writer.bytes();
+        keys = writer.keys();
+        history.publish(writer.endCommand());
+    }
+
+    private Result put(Put put, ResultMeter budget) {
+        Refusal refusal = checkLease(put);
+        if (refusal == null) {
+            refusal = checkPrevious(put);
+        }
+        return refusal == null ? writer.put(put, budget) : refusal;
+    }
+
+    private Result write(Txn txn, ResultMeter budget) {
+        TxnPlan plan = TxnPlan.of(txn, writer.view());
+        Refusal refusal = plan.check(this::check);
+        return refusal == null
+                ? plan.run(operation -> execute(operation, budget), writer::revision)
+                : refusal;
+    }
+
+    /** Returns the reason to reject one operation on a transaction's path, or null. */
+    private @Nullable Refusal check(Operation operation) {
+        return switch (operation) {
+            case Range range -> history.checkReadable(range.revision(), history.revision());
+            case Put put -> {
+                Refusal refusal = checkPrevious(put);
+                yield refusal == null ? checkLease(put) : refusal;
+            }
+            case DeleteRange ignored -> null;
+            case Txn ignored -> null;
+        };
+    }
+
+    private Result.Answer execute(Operation operation, ResultMeter budget) {
+        return switch (operation) {
+            case Range range -> {
+                RevisionView now = writer.view();
+                RevisionView view =
+                        range.revision() > 0
+                                ? new RevisionView(storage.reader(), range.revision())
+                                : now;
+                long revision = writer.revision();
+                yield budget.tryRead(() ->
+                                view.range(range, revision, history.compactRevision(), budget))
+                        .orElseGet(() -> new Result.RangeResult(revision, List.of(), false, 0));
+            }
+            case Put put -> writer.put(put, budget);
+            case DeleteRange delete -> writer.delete(delete, budget);
+            case Txn ignored ->
+                    throw new IllegalArgumentException(
+                            "a nested transaction must be executed through its plan");
+        };
+    }
+
+    private @Nullable Refusal checkPrevious(Put put) {
+        return (put.ignoreValue() || put.ignoreLease()) && writer.liveVersion(put.key()) == null
+                ? Refusal.KEY_NOT_FOUND
+                : null;
+    }
+
+    private @Nullable Refusal checkLease(Put put) {
+        return put.lease() == 0 || leases.has(put.lease()) ? null : Refusal.LEASE_NOT_FOUND;
+    }
+
+    private Result grant(LeaseGrant grant) {
+        if (grant.id() == 0 || leases.has(grant.id())) {
+            return Refusal.LEASE_EXISTS;
+        }
+        leases.grant(grant.id(), Math.clamp(grant.ttl(), 1, Rules.TTL_MAX));
+        return new Result.Done(history.revision());
+    }
+
+    private Result revoke(LeaseRevoke revoke) {
+        if (revoke.keeper() != 0 && !leases.isKeeper(revoke.keeper())) {
+            return Refusal.NOT_KEEPER;
+        }
+        if (!leases.has(revoke.id())) {
+            return Refusal.LEASE_NOT_FOUND;
+        }
+        LeaseTable.Snapshot before = leases.snapshot();
+        try {
+            writer.revoke(revoke.id());
+        } catch (EngineException failure) {
+            leases.undoRemove(before);
+            throw failure;
+        }
+        return new Result.Done(writer.revision());
+    }
+
+    private Result checkpoint(LeaseCheckpoint checkpoint) {
+        if (!leases.isKeeper(checkpoint.keeper())) {
+            return Refusal.NOT_KEEPER;
+        }
+        checkpoint.leases().forEach(one -> leases.setRemaining(one.id(), one.seconds()));
+        return new Result.Done(history.revision());
+    }
+
+    private Result compact(long revision) {
+        if (revision <= history.compactRevision()) {
+            return Refusal.COMPACTED;
+        }
+        if (revision > history.revision()) {
+            return Refusal.FUTURE_REVISION;
+        }
+        writer.compact(revision);
+        history.compact(revision);
+        compactedBytes = writer.compactedBytes() - compactedBytesAtStart;
+        return new Result.CompactResult(history.revision());
+    }
+
+    /** What a commit records between two commands. */
+    public StoreState state() {
+        return new StoreState(
+                history.revision(),
+                history.compactRevision(),
+                history.keyOrderUntil(),
+                quotaAlarm.isFull(),
+                writer.totals(),
+                leases.keeper(),
+                leases.grants(),
+                leases.count());
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    public long compactedBytes() {
+        return compactedBytes;
+    }
+
+    public long keys() {
+        return keys;
+    }
+
+    public boolean isFull() {
+        return quotaAlarm.isFull();
+    }
+}

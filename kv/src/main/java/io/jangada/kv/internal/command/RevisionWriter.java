@@ -1,0 +1,170 @@
+package io.jangada.kv.internal.command;
+
+import io.jangada.kv.DeleteRange;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Put;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.mvcc.PairCollector;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.RevisionView;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.mvcc.VersionStorage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The write path of the store: creates the versions of one revision at a time. No reader can pin
+ * the revision being written, so it is invisible until the store publishes it.
+ */
+final class RevisionWriter {
+
+    private final VersionStorage storage;
+    private final VersionReader versions;
+    private final SizeAccounting sizes;
+    private final DeletedRanges deletedRanges = new DeletedRanges();
+    private final LeaseTable leases;
+
+    /** The revision being written, and whether it has any version yet. */
+    private long currentRevision;
+
+    private boolean changed;
+
+    /** Creates a writer that continues after {@code revision}. */
+    RevisionWriter(
+            VersionStorage storage,
+            LeaseTable leases,
+            long revision,
+            SizeAccounting.Totals totals) {
+        this.storage = storage;
+        this.versions = storage.reader();
+        this.leases = leases;
+        this.sizes = new SizeAccounting(totals);
+        this.currentRevision = revision + 1;
+    }
+
+    Result.PutResult put(Put put, ResultMeter budget) {
+        deletedRanges.put(put.key());
+        KeyVersions history = versions.get(put.key());
+        KeyVersion newest = history == null ? null : history.newest();
+        KeyVersion old = newest == null || newest.isTombstone() ? null : newest;
+        Key key = newest == null ? put.key() : newest.key();
+        KeyValue version =
+                old == null
+                        ? new KeyValue(
+                                key, currentRevision, currentRevision, 1, put.value(), put.lease())
+                        : new KeyValue(
+                                key,
+                                old.createRevision(),
+                                currentRevision,
+                                old.version() + 1,
+                                put.ignoreValue() ? versions.load(old).value() : put.value(),
+                                put.ignoreLease() ? old.lease() : put.lease());
+        KeyValue prev =
+                put.prevKv() && old != null && budget.tryAdd(old, false)
+                        ? budget.tryRead(() -> versions.loadReplaced(old, budget)).orElse(null)
+                        : null;
+        write(history, version);
+        return new Result.PutResult(currentRevision, prev);
+    }
+
+    Result.DeleteResult delete(DeleteRange delete, ResultMeter budget) {
+        PairCollector prevs = versions.collector(budget, Range.of(delete.span()), currentRevision);
+        long keysBefore = sizes.keys();
+        Consumer<KeyVersions> deleteKey =
+                history -> {
+                    KeyVersion old = history.newest();
+                    if (!old.isTombstone()) {
+                        write(history, KeyValue.tombstone(old.key(), currentRevision));
+                        if (delete.prevKv() && budget.tryAdd(old, false)) {
+                            prevs.add(old);
+                        }
+                    }
+                };
+        if (delete.span().isSingleKey()) {
+            versions.in(delete.span()).forEach(deleteKey);
+        } else {
+            for (KeyInterval part : deletedRanges.add(KeyInterval.of(delete.span()))) {
+                versions.in(part).forEach(deleteKey);
+            }
+        }
+        return new Result.DeleteResult(
+                revision(),
+                keysBefore - sizes.keys(),
+                budget.tryRead(() -> prevs.finish(currentRevision)).orElse(List.of()));
+    }
+
+    /** Ends a lease and deletes its keys. */
+    void revoke(long lease) {
+        for (Key key : leases.remove(lease)) {
+            write(versions.get(key), KeyValue.tombstone(key, currentRevision));
+        }
+    }
+
+    private void write(@Nullable KeyVersions history, KeyValue version) {
+        changed = true;
+        sizes.add(history == null ? null : history.newest(), version);
+        storage.append(history, version);
+    }
+
+    /** The current version of the key; null if it does not exist. */
+    @Nullable KeyVersion liveVersion(Key key) {
+        KeyVersions history = versions.get(key);
+        KeyVersion newest = history == null ? null : history.newest();
+        return newest == null || newest.isTombstone() ? null : newest;
+    }
+
+    /** The revision being written if it has a version yet, otherwise the one before. */
+    long revision() {
+        return changed ? currentRevision : currentRevision - 1;
+    }
+
+    /** A view that includes the unpublished writes. */
+    RevisionView view() {
+        return new RevisionView(versions, currentRevision);
+    }
+
+    /** Ends the current revision if it has any version, and returns the last completed revision. */
+    long endCommand() {
+        deletedRanges.clear();
+        if (changed) {
+            endRevision();
+        }
+        return currentRevision - 1;
+    }
+
+    private void endRevision() {
+        storage.endRevision(currentRevision, sizes.endRevision());
+        currentRevision++;
+        changed = false;
+    }
+
+    void compact(long revision) {
+        sizes.compact(storage.compact(revision));
+    }
+
+    SizeAccounting.Totals totals() {
+        return sizes.totals();
+    }
+
+    long keys() {
+        return sizes.keys();
+    }
+
+    long compactedBytes() {
+        return sizes.compactedBytes();
+    }
+
+    long bytes() {
+        return sizes.bytes() + leases.bytes();
+    }
+}

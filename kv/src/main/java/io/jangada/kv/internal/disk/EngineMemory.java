@@ -1,0 +1,39 @@
+package io.jangada.kv.internal.disk;
+
+/** Divides the heap that a store on an engine may use, and sizes the buffers of one request. */
+public record EngineMemory(long cacheBytes) {
+
+    private static final long BUFFER_BYTES_MAX = 4 << 20;
+    private static final long READ_AHEAD_BYTES_MAX = 256 << 10;
+
+    public EngineMemory {
+        if (cacheBytes < 0) {
+            throw new IllegalArgumentException(
+                    "cacheBytes must not be negative, was " + cacheBytes);
+        }
+    }
+
+    /** The unwritten changes beyond which the writer does not wait for the commit. */
+    public long writeBufferBytes() {
+        return Math.min(cacheBytes / 4, BUFFER_BYTES_MAX);
+    }
+
+    /** The changes below which a buffered commit waits for later ones. */
+    long bufferedCommitBytes() {
+        return writeBufferBytes() / 8;
+    }
+
+    long headCacheBytes() {
+        return cacheBytes - writeBufferBytes();
+    }
+
+    /** What one cursor reads at once; it always reads one record. */
+    public long readAheadBytes() {
+        return Math.min(cacheBytes / 16, READ_AHEAD_BYTES_MAX);
+    }
+
+    /** The keys and values that one sorted range holds; it always holds two pairs. */
+    long sortBytes() {
+        return writeBufferBytes() / 2;
+    }
+}

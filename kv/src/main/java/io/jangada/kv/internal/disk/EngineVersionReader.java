@@ -1,0 +1,197 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
+import io.jangada.kv.Value;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.internal.mvcc.ChangeCursor;
+import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.mvcc.PairCollector;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.RecordCursor;
+import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.Records.Position;
+import io.jangada.kv.internal.record.StoredValue;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Reads versions from an engine, through the write buffer and the cache of newest versions. */
+public final class EngineVersionReader implements VersionReader {
+
+    private final EngineVersionStorage storage;
+    private final EngineReader engine;
+    private final Records records;
+    private final HeadCache cache;
+
+    /** The pin that protects what is read, if another thread may close it. */
+    private final @Nullable RevisionPin pin;
+
+    public EngineVersionReader(
+            EngineVersionStorage storage,
+            EngineReader engine,
+            Records records,
+            HeadCache cache,
+            @Nullable RevisionPin pin) {
+        this.storage = storage;
+        this.engine = engine;
+        this.records = records;
+        this.cache = cache;
+        this.pin = pin;
+    }
+
+    Records records() {
+        return records;
+    }
+
+    EngineMemory memory() {
+        return storage.memory();
+    }
+
+    RecordCursor cursor(Table table, byte[] from, byte @Nullable [] to) {
+        return new RecordCursor(engine, table, from, to, storage.memory().readAheadBytes());
+    }
+
+    /** Returns the exception for a record that must exist. */
+    RuntimeException missing(String what) {
+        if (pin != null) {
+            pin.requireOpen(); // garbage collection may then have removed the record
+        }
+        return storage.corruption().missing(what);
+    }
+
+    @Override
+    public @Nullable KeyVersions get(Key key) {
+        int slot = cache.slotOf(key);
+        HeadCache.Entry seen = cache.entry(slot);
+        StoredVersion head = HeadCache.head(seen, key);
+        if (head == null) {
+            byte[] record = engine.get(Table.KEYS, Records.headKey(key));
+            if (record == null) {
+                return null;
+            }
+            head = records.version(key, record);
+            cache.fill(slot, seen, head);
+        }
+        return new StoredHistory(this, head);
+    }
+
+    @Override
+    public Iterable<StoredHistory> in(KeyInterval interval) {
+        if (interval.isEmpty()) {
+            return List.of();
+        }
+        Key end = interval.end();
+        byte[] from = Records.headKey(interval.start());
+        byte[] to = end == null ? Records.HEADS_END : Records.headKey(end);
+        return () -> cursor(Table.KEYS, from, to).map(this::history);
+    }
+
+    private StoredHistory history(RecordCursor.Entry head) {
+        return new StoredHistory(
+                this, records.version(Records.keyOfHead(head.key()), head.value()));
+    }
+
+    @Override
+    public KeyValue load(KeyVersion version) {
+        if (version instanceof StoredVersion stored) {
+            Value value = stored.value();
+            return KeyVersion.withValue(stored, value == null ? readValue(stored) : value);
+        }
+        return (KeyValue) version;
+    }
+
+    @Override
+    public KeyValue loadReplaced(KeyVersion version, ResultMeter budget) {
+        StoredVersion stored = (StoredVersion) version;
+        if (!budget.isStreaming() || stored.isInline()) {
+            return load(stored);
+        }
+        RevisionPin replaced = storage.retain(storage.completedRevision());
+        budget.addPin(replaced);
+        // A cached value is dropped, as the result would keep it after its eviction.
+        StoredValue value = new StoredValue(stored.with(null), storage.reader(replaced), replaced);
+        return KeyVersion.withValue(stored, ApiAccess.get().value(value));
+    }
+
+    private Value readValue(StoredVersion version) {
+        int slot = cache.slotOf(version.key());
+        HeadCache.Entry seen = cache.entry(slot);
+        StoredVersion head = HeadCache.head(seen, version.key());
+        boolean isCachedHead = head != null && head.id() == version.id();
+        Value cached = head != null && isCachedHead ? head.value() : null;
+        if (cached != null) {
+            return cached;
+        }
+        byte[] record = engine.get(Table.VALUES, Records.valueKey(version.id()));
+        if (record == null) {
+            throw missing("a value of revision " + version.modRevision());
+        }
+        if (record.length != version.valueSize()) {
+            throw storage.corruption()
+                    .record(
+                            "a value of revision %d has %d bytes, expected %d"
+                                    .formatted(
+                                            version.modRevision(),
+                                            record.length,
+                                            version.valueSize()));
+        }
+        Value value = ApiAccess.get().value(record);
+        if (isCachedHead && cache.fits(version.with(value))) {
+            cache.fill(slot, seen, version.with(value));
+        }
+        return value;
+    }
+
+    /** Reads the newest version of the key of {@code version}, and leaves the cache alone. */
+    StoredVersion readHead(StoredVersion version) {
+        byte[] record = engine.get(Table.KEYS, Records.headKey(version.key()));
+        if (record == null) {
+            throw missing("a key that was written in revision " + version.modRevision());
+        }
+        return records.version(version.key(), record);
+    }
+
+    /** Reads the key and the numbers of the version at {@code position}. */
+    StoredVersion read(Position position) {
+        byte[] record = engine.get(Table.CHANGES, position.key());
+        if (record == null) {
+            throw missing("a change of revision " + position.revision());
+        }
+        return records.change(position, record).version();
+    }
+
+    @Override
+    public @Nullable KeyVersion before(KeyVersion change) {
+        KeyVersions history =
+                change instanceof StoredVersion stored
+                        ? new StoredHistory(this, stored)
+                        : get(change.key());
+        return history == null ? null : history.at(change.modRevision() - 1);
+    }
+
+    @Override
+    public ChangeCursor changes(long revision) {
+        return new StoredChangeCursor(this, storage::completedRevision, revision);
+    }
+
+    @Override
+    public PairCollector collector(ResultMeter budget, boolean keysOnly) {
+        return new StoredPairCollector(storage, this, budget, keysOnly, null);
+    }
+
+    @Override
+    public PairCollector collector(ResultMeter budget, Range range, long revision) {
+        RangeScan scan = new RangeScan(range, storage.endOf(revision));
+        return new StoredPairCollector(storage, this, budget, range.keysOnly(), scan);
+    }
+}

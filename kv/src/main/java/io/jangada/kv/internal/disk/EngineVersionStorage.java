@@ -1,0 +1,419 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Lease;
+import io.jangada.kv.Store;
+import io.jangada.kv.Value;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.lease.SortedLeases;
+import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.mvcc.PinRegistry;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.mvcc.VersionStorage;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.CorruptionLatch;
+import io.jangada.kv.internal.record.RecordCursor;
+import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.Records.Commit;
+import io.jangada.kv.internal.record.Records.Position;
+import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.VersionRecords;
+import io.jangada.kv.internal.record.WriteBuffer;
+import io.jangada.kv.internal.restore.OpenedStorage;
+import io.jangada.kv.internal.salvage.DerivedKeyIndex;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Keeps versions in a {@link StorageEngine}. Commands write to a buffer, which goes to the engine
+ * after a commit record, or earlier if it is full. Opening undoes what follows the last commit.
+ */
+public final class EngineVersionStorage implements VersionStorage {
+
+    private final StorageEngine engine;
+    private final EngineMemory memory;
+    private final boolean writable;
+    private final PinRegistry pins = new PinRegistry();
+    private final CorruptionLatch corruption = new CorruptionLatch();
+    private final Records records = new Records(corruption);
+    private final WriteBuffer buffer;
+    private final EngineReader buffered;
+    private final VersionRecords versionRecords;
+    private final HeadCache cache;
+    private final EngineVersionReader reader;
+    private final EngineVersionReader cachedReader;
+    private final EngineGarbageCollector collector;
+    private final SpaceReclaimer reclaimer;
+
+    /** Whether a read-only store has found writes that it could not undo. */
+    private final boolean hasUncommittedRecords;
+
+    /** Written before the store publishes that revision. */
+    private volatile long completedRevision;
+
+    // The remaining fields belong to the writer.
+
+    /** The leases that changed since the last commit. Only a commit writes them. */
+    private final TreeMap<Long, Optional<Lease>> changedLeases = new TreeMap<>();
+
+    private StoreState committed;
+    private long nextId;
+    private long revisionChanges;
+
+    /** Stays set if a command or a commit throws, so that half of one is never committed. */
+    private boolean writing;
+
+    private boolean awaitsCommit;
+
+    /** The reasons not to collect garbage: corruption in its way, or a {@link DerivedKeyIndex}. */
+    private int collectorHolds;
+
+    public static OpenedStorage open(StorageEngine engine, long cacheBytes, boolean writable) {
+        EngineVersionStorage storage =
+                new EngineVersionStorage(engine, new EngineMemory(cacheBytes), writable);
+        return new OpenedStorage(storage, storage.committed, storage.readLeases());
+    }
+
+    private EngineVersionStorage(StorageEngine engine, EngineMemory memory, boolean writable) {
+        this.engine = engine;
+        this.memory = memory;
+        this.writable = writable;
+        buffer = new WriteBuffer(engine, memory.writeBufferBytes());
+        buffered = buffer.over(engine);
+        versionRecords = new VersionRecords(buffer);
+        cache = new HeadCache(memory.headCacheBytes());
+        reader = new EngineVersionReader(this, buffered, records, cache, null);
+        cachedReader =
+                new EngineVersionReader(this, buffer.over(engine.cached()), records, cache, null);
+        if (isEmpty(engine)) {
+            // The first batch thus has a commit record, and an engine without one is corrupt.
+            initialize(buffer, new Commit(StoreState.EMPTY, 1));
+        }
+        Commit commit =
+                records.commit(metadata(buffered, corruption, Records.COMMIT_KEY, "commit"));
+        byte[] progress = metadata(buffered, corruption, Records.GARBAGE_KEY, "garbage collection");
+        collector =
+                new EngineGarbageCollector(
+                        reader,
+                        buffer,
+                        cache,
+                        corruption.input(progress, "the garbage collection record"));
+        reclaimer = new SpaceReclaimer(engine, buffer, collector);
+        committed = commit.state();
+        completedRevision = committed.revision();
+        nextId = commit.nextId();
+        byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
+        RecordCursor uncommitted = reader.cursor(Table.CHANGES, firstUncommitted, null);
+        if (writable && uncommitted.peek() != null) {
+            versionRecords.undo(uncommitted, commit, buffered, corruption);
+        }
+        hasUncommittedRecords = uncommitted.peek() != null;
+    }
+
+    /** Whether the engine has no record of a store. It may have records of the store's owner. */
+    static boolean isEmpty(StorageEngine engine) {
+        byte[] first = {};
+        return engine.get(Table.METADATA, Records.COMMIT_KEY) == null
+                && new RecordCursor(engine, Table.METADATA, new byte[] {0}, new byte[] {1}, 0)
+                                .peek()
+                        == null
+                && new RecordCursor(engine, Table.CHANGES, first, null, 0).peek() == null;
+    }
+
+    /** Writes the records that every store has. */
+    static void initialize(WriteBuffer buffer, Commit commit) {
+        buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(commit));
+        buffer.put(
+                Table.METADATA,
+                Records.GARBAGE_KEY,
+                EngineGarbageCollector.initialProgress(commit.state().compactRevision()));
+    }
+
+    private static byte[] metadata(
+            EngineReader from, CorruptionLatch corruption, byte[] key, String name) {
+        byte[] record = from.get(Table.METADATA, key);
+        if (record == null) {
+            throw corruption.missing("the " + name + " record");
+        }
+        return record;
+    }
+
+    private SortedLeases readLeases() {
+        SortedLeases leases = SortedLeases.EMPTY;
+        Iterator<Lease> stored =
+                reader.cursor(Table.METADATA, Records.LEASES_START, Records.LEASES_END)
+                        .map(record -> records.lease(record.value()));
+        while (stored.hasNext()) {
+            leases = leases.with(stored.next());
+        }
+        if (leases.size() != committed.leaseCount()) {
+            throw corruption.record(
+                    "it has " + leases.size() + " leases, expected " + committed.leaseCount());
+        }
+        return leases;
+    }
+
+    public StorageEngine engine() {
+        return engine;
+    }
+
+    public EngineMemory memory() {
+        return memory;
+    }
+
+    public CorruptionLatch corruption() {
+        return corruption;
+    }
+
+    public @Nullable EngineException failure() {
+        EngineException failure = engine.failure();
+        return failure == null ? corruption.found() : failure;
+    }
+
+    long completedRevision() {
+        return completedRevision;
+    }
+
+    /**
+     * The position after the changes that {@code revision} has so far. Only the writer may ask for
+     * the revision that it is writing.
+     */
+    Records.Position endOf(long revision) {
+        return revision > completedRevision
+                ? new Records.Position(revision, nextId)
+                : Records.Position.startOf(revision + 1);
+    }
+
+    /**
+     * Pins what the caller has just read at {@code revision}. A read within a command pins the
+     * revision before it, as the command may go on to replace what was read.
+     */
+    RevisionPin retain(long revision) {
+        long pinned = Math.min(revision, completedRevision);
+        pins.retain(pinned);
+        return new RevisionPin(this, pinned);
+    }
+
+    @Override
+    public boolean isOnDisk() {
+        return true;
+    }
+
+    @Override
+    public PinRegistry pins() {
+        return pins;
+    }
+
+    @Override
+    public VersionReader reader() {
+        return reader;
+    }
+
+    @Override
+    public EngineVersionReader reader(RevisionPin pin) {
+        return new EngineVersionReader(this, buffered, records, cache, pin);
+    }
+
+    @Override
+    public VersionReader cachedReader() {
+        return cachedReader;
+    }
+
+    private void requireWritable() {
+        if (!writable) {
+            throw new IllegalStateException("the store was opened read-only");
+        }
+        if (writing) {
+            throw new IllegalStateException(
+                    "a write failed halfway; open the store again to undo it", failure());
+        }
+    }
+
+    @Override
+    public void startCommand() {
+        requireWritable();
+        writing = true;
+        awaitsCommit = true;
+    }
+
+    @Override
+    public void endCommand() {
+        writing = false;
+    }
+
+    @Override
+    public void append(@Nullable KeyVersions history, KeyValue pair) {
+        if (history == null && pair.isTombstone()) {
+            throw corruption.missing("a key that is attached to a lease");
+        }
+        StoredVersion replaced = history == null ? null : (StoredVersion) history.newest();
+        StoredVersion version = versionRecords.write(replaced, pair, nextId++);
+        // A large delete would otherwise fill the cache with tombstones.
+        cache.update(pair.key(), pair.isTombstone() ? null : version);
+        revisionChanges++;
+        buffer.writeIfFull();
+    }
+
+    @Override
+    public void endRevision(long revision, long discardedBytes) {
+        buffer.put(
+                Table.CHANGES,
+                Position.startOf(revision).key(),
+                Records.encode(new Records.Summary(revisionChanges, discardedBytes, false)));
+        revisionChanges = 0;
+        completedRevision = revision;
+    }
+
+    @Override
+    public long compact(long revision) {
+        if (revision < StoreHistory.FIRST_WRITE_REVISION) {
+            return 0;
+        }
+        byte[] summary = buffered.get(Table.CHANGES, Position.startOf(revision).key());
+        if (summary == null) {
+            throw corruption.missing("the summary of revision " + revision);
+        }
+        return records.summary(summary).discardedBytes();
+    }
+
+    @Override
+    public void saveLease(long id, @Nullable Lease lease) {
+        changedLeases.put(id, Optional.ofNullable(lease));
+    }
+
+    @Override
+    public Iterable<Key> leasedKeys(long id, Key from) {
+        if (hasUncommittedRecords) {
+            throw new IllegalStateException(
+                    "the keys of leases are unknown until the store is opened for writing");
+        }
+        return () ->
+                reader.cursor(Table.KEYS, Records.leasedKey(id, from), Records.leasedKeysEnd(id))
+                        .startWithOne()
+                        .map(record -> Records.keyOfLeased(record.key()));
+    }
+
+    /**
+     * Puts the commit record into the buffer. Whenever the buffer is written, the engine thus gets
+     * a whole commit, perhaps followed by changes that {@link Store#open} can undo.
+     */
+    public void commitBuffered(StoreState state, WriteBatch ownerWrites) {
+        requireWritable();
+        for (WriteBatch.Write write : ownerWrites.writes()) {
+            if (write.table() != Table.METADATA || write.key().length == 0 || write.key()[0] == 0) {
+                throw new IllegalArgumentException(
+                        "the owner may write only METADATA keys that start with a non-zero byte");
+            }
+        }
+        for (WriteBatch.Write write : ownerWrites.writes()) {
+            setMetadata(write.key(), write.value());
+        }
+        changedLeases.forEach((id, lease) ->
+                setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
+        changedLeases.clear();
+        buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(new Commit(state, nextId)));
+        committed = state;
+        awaitsCommit = false;
+        if (buffer.bytes() >= memory.bufferedCommitBytes()) {
+            writeCommits();
+        }
+    }
+
+    public void writeCommits() {
+        requireWritable();
+        writing = true;
+        buffer.write();
+        writing = false;
+        if (!awaitsCommit) {
+            reclaimer.poll(committed);
+        }
+    }
+
+    private void setMetadata(byte[] key, byte @Nullable [] value) {
+        if (value == null) {
+            buffer.delete(Table.METADATA, key);
+        } else {
+            buffer.put(Table.METADATA, key, value);
+        }
+    }
+
+    /** Whether versions that a compaction at {@code compacted} discards may still be stored. */
+    public boolean hasGarbage(long compacted) {
+        return collector.hasGarbage(compacted);
+    }
+
+    /** Ignores {@code compacted}, as a compaction that is not committed may yet be undone. */
+    @Override
+    public boolean collectGarbage(long compacted, int steps) {
+        requireWritable();
+        boolean more = false;
+        if (collectorHolds == 0 && collector.hasGarbage(committed.compactRevision())) {
+            long floor = pins.raiseFloor(committed.compactRevision());
+            if (collector.hasGarbage(floor)) {
+                collectUntilCorruption(floor, steps);
+                more = collector.hasGarbage(floor);
+                if (!awaitsCommit) {
+                    buffer.write();
+                }
+            }
+        }
+        if (!awaitsCommit) {
+            reclaimer.poll(committed);
+        }
+        return more;
+    }
+
+    /** Garbage does no harm but for its space, and {@link #failure} reports the corruption. */
+    private void collectUntilCorruption(long floor, int steps) {
+        try {
+            collector.collect(floor, steps);
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+            holdCollector();
+        }
+    }
+
+    /** The new record hides an unreadable one from gets. Call this between two commands. */
+    public void overwriteValue(StoredVersion version, Value copy) {
+        requireWritable();
+        buffer.put(Table.VALUES, Records.valueKey(version.id()), ApiAccess.get().bytes(copy));
+        buffer.writeIfFull();
+    }
+
+    public void holdCollector() {
+        collectorHolds++;
+    }
+
+    public void releaseCollector() {
+        collectorHolds--;
+    }
+
+    /** The records, with the writes that the engine has not received. */
+    public EngineReader buffered() {
+        return buffered;
+    }
+
+    /**
+     * @throws IllegalStateException if the store is on the heap
+     */
+    public static EngineVersionStorage of(StoreHistory history) {
+        if (!(history.storage() instanceof EngineVersionStorage onEngine)) {
+            throw new IllegalStateException("a store on the heap has no engine to commit to");
+        }
+        return onEngine;
+    }
+}

@@ -1,0 +1,47 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.record.PackedVersions.Numbers;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+
+/**
+ * Reads a range in key order: each page continues the scan after the last key of the one before.
+ */
+record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
+        implements RescannedVersions.Pages {
+
+    @Override
+    public VersionList next(@Nullable StoredVersion after, int count) {
+        VersionList page = new VersionList(reader);
+        scan.visit(
+                reader,
+                after == null ? null : after.key(),
+                version -> {
+                    page.add(version, false);
+                    return page.size() < count && page.heapBytes() < scanBytes();
+                });
+        return page;
+    }
+
+    @Override
+    public void forEach(int count, Consumer<Numbers> action) {
+        int[] left = {count};
+        scan.visit(
+                reader,
+                null,
+                version -> {
+                    action.accept(Numbers.of(version));
+                    return --left[0] > 0;
+                });
+    }
+
+    /** A page ends with the key that reaches this size. */
+    @Override
+    public long scanBytes() {
+        return SizeAccounting.OVERHEAD + reader.memory().readAheadBytes();
+    }
+}

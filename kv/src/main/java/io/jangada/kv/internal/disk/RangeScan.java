@@ -1,0 +1,44 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.Range;
+import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.mvcc.Ranges;
+import io.jangada.kv.internal.record.Records.Position;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Predicate;
+
+/**
+ * A scan that finds the same versions whenever it is repeated, as long as they are pinned.
+ *
+ * @param range gives the span and the filter; its revision and limit are ignored
+ * @param end the first change that the scan does not see. It may be in the middle of a revision,
+ *     where a transaction read between two of its writes
+ */
+record RangeScan(Range range, Position end) {
+
+    /**
+     * Visits the live versions that the filter admits in key order, until {@code visitor} returns
+     * false.
+     *
+     * @param after the last key to skip, or null
+     */
+    void visit(EngineVersionReader reader, @Nullable Key after, Predicate<StoredVersion> visitor) {
+        KeyInterval keys = KeyInterval.of(range.span());
+        if (after != null) {
+            keys = new KeyInterval(after.successor(), keys.end());
+        }
+        for (StoredHistory history : reader.in(keys)) {
+            StoredVersion version = history.before(end);
+            if (version != null
+                    && !version.isTombstone()
+                    && Ranges.admits(range.filter(), version)
+                    && !visitor.test(version)) {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.internal.mvcc.ChangeCursor;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.record.RecordCursor;
+import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.Records.Position;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Reads the changes of completed revisions from an engine. The summary of each revision says how
+ * many follow, so a missing change is noticed, and a cursor at the end does not touch the engine.
+ */
+final class StoredChangeCursor implements ChangeCursor {
+
+    private final EngineVersionReader reader;
+    private final LongSupplier completedRevision;
+    private RecordCursor records;
+
+    /** The last revision within the range of {@link #records}. */
+    private long rangeRevision;
+
+    /** The revision being read, its summary's flag, and how many of its changes are unread. */
+    private long revision;
+
+    private boolean reordered;
+    private long unread;
+    private @Nullable StoredVersion next;
+    private long nextSlot;
+
+    StoredChangeCursor(EngineVersionReader reader, LongSupplier completedRevision, long from) {
+        this.reader = reader;
+        this.completedRevision = completedRevision;
+        this.revision = Math.max(from, StoreHistory.FIRST_WRITE_REVISION) - 1;
+        byte[] start = Position.startOf(revision + 1).key();
+        this.records = reader.cursor(Table.CHANGES, start, start);
+    }
+
+    private StoredChangeCursor(StoredChangeCursor original) {
+        reader = original.reader;
+        completedRevision = original.completedRevision;
+        records = original.records.fork();
+        rangeRevision = original.rangeRevision;
+        revision = original.revision;
+        reordered = original.reordered;
+        unread = original.unread;
+        next = original.next;
+        nextSlot = original.nextSlot;
+    }
+
+    @Override
+    public @Nullable KeyVersion peek() {
+        while (next == null) {
+            if (unread > 0) {
+                readChange();
+            } else if (revision < completedRevision.getAsLong()) {
+                readSummary();
+            } else {
+                break;
+            }
+        }
+        return next;
+    }
+
+    private void readSummary() {
+        if (revision >= rangeRevision) {
+            rangeRevision = completedRevision.getAsLong();
+            records.extendTo(Position.startOf(rangeRevision + 1).key());
+        }
+        RecordCursor.Entry record = records.poll();
+        if (record == null
+                || !reader.records()
+                        .position(record.key())
+                        .equals(Position.startOf(revision + 1))) {
+            throw reader.missing("the summary of revision " + (revision + 1));
+        }
+        Records.Summary summary = reader.records().summary(record.value());
+        revision++;
+        unread = summary.changes();
+        reordered = summary.reordered();
+    }
+
+    private void readChange() {
+        RecordCursor.Entry record = records.poll();
+        Position position = record == null ? null : reader.records().position(record.key());
+        if (record == null || position == null || position.revision() != revision) {
+            throw reader.missing("a change of revision " + revision);
+        }
+        if (position.isCopy() == reordered) {
+            next = reader.records().change(position, record.value()).version();
+            nextSlot = position.slot();
+            unread--;
+        }
+    }
+
+    @Override
+    public void advance() {
+        next = null;
+    }
+
+    @Override
+    public Bookmark bookmark() {
+        return new Bookmark(revision, nextSlot, unread + 1);
+    }
+
+    @Override
+    public void moveTo(Bookmark bookmark) {
+        Position position = new Position(bookmark.revision(), bookmark.slot());
+        revision = position.revision();
+        rangeRevision = revision;
+        reordered = position.isCopy();
+        unread = bookmark.unread();
+        records =
+                reader.cursor(Table.CHANGES, position.key(), Position.startOf(revision + 1).key());
+    }
+
+    @Override
+    public ChangeCursor fork() {
+        return new StoredChangeCursor(this);
+    }
+
+    @Override
+    public void shareReadAhead(int cursors) {
+        records.shareReadAhead(cursors);
+    }
+}

@@ -1,0 +1,200 @@
+package io.jangada.kv.internal.disk;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
+import io.jangada.kv.StoredPairs;
+import io.jangada.kv.Value;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.PairCollector;
+import io.jangada.kv.internal.mvcc.Ranges;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.PackedVersions.Numbers;
+import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.VersionIndex;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Collects versions of an engine in a {@link VersionList}. Where the budget allows no list, it only
+ * counts them, and the result repeats the scan.
+ */
+final class StoredPairCollector implements PairCollector {
+
+    private final EngineVersionStorage storage;
+    private final EngineVersionReader reader;
+    private final ResultMeter budget;
+    private final boolean keysOnly;
+
+    /** The scan that finds the versions; null if they come from elsewhere. */
+    private final @Nullable RangeScan scan;
+
+    /** Null once the versions are only counted. */
+    private @Nullable VersionList list;
+
+    /** The pairs that the budget has counted, and their cost. */
+    private int count;
+
+    private long bytes;
+
+    /** All candidates of a sort so far, and their cost. */
+    private long candidates;
+
+    private long candidateBytes;
+
+    /** The last version of a range that is sorted in passes, if its limit cuts it. */
+    private @Nullable Numbers last;
+
+    StoredPairCollector(
+            EngineVersionStorage storage,
+            EngineVersionReader reader,
+            ResultMeter budget,
+            boolean keysOnly,
+            @Nullable RangeScan scan) {
+        this.storage = storage;
+        this.reader = reader;
+        this.budget = budget;
+        this.keysOnly = keysOnly;
+        this.scan = scan;
+        this.list = new VersionList(reader);
+    }
+
+    @Override
+    public void add(KeyVersion version) {
+        count(version.key().size(), KeyVersion.valueSize(version));
+        if (scan != null && budget.isRescanning()) {
+            list = null;
+        }
+        if (list != null) {
+            list.add((StoredVersion) version, budget.isStreaming());
+        }
+    }
+
+    private void count(int keySize, int valueSize) {
+        count++;
+        bytes += cost(keySize, valueSize);
+    }
+
+    private long cost(int keySize, int valueSize) {
+        return SizeAccounting.OVERHEAD + keySize + (keysOnly ? 0 : valueSize);
+    }
+
+    @Override
+    public void addCandidate(KeyVersion version) {
+        candidates++;
+        candidateBytes += cost(version.key().size(), KeyVersion.valueSize(version));
+        int limit = Ranges.keysMax(requireNonNull(scan).range());
+        long pairs = Math.min(candidates, limit);
+        if (list != null && budget.hasRoomToSort(pairs)) {
+            list.addCandidate((StoredVersion) version);
+        } else {
+            list = null;
+            budget.requireRoomForPasses(pairs, candidates > limit);
+        }
+    }
+
+    @Override
+    public int size() {
+        return list == null ? count : list.size();
+    }
+
+    @Override
+    public void sortAndLimit(Range.Sort sort, int limit) {
+        if (list != null) {
+            list.sortAndLimit(sort, limit);
+        }
+    }
+
+    @Override
+    public void countCandidates() {
+        if (list != null) {
+            countSorted(list);
+            return;
+        }
+        int limit = Ranges.keysMax(requireNonNull(scan).range());
+        if (candidates <= limit) {
+            count = (int) candidates;
+            bytes = candidateBytes;
+        } else {
+            countFirst(limit);
+        }
+        budget.addInPasses(count, bytes);
+    }
+
+    /** Finds the pairs within the limit by the passes that the result will repeat. */
+    private void countFirst(int limit) {
+        RescannedVersions.Pages pages = pages(reader);
+        StoredVersion after = null;
+        while (count < limit) {
+            VersionList page = pages.next(after, limit - count);
+            if (page.size() == 0) {
+                throw reader.missing("a key that an earlier pass of a sort found");
+            }
+            page.forEach(each -> count(each.keySize(), each.valueSize()));
+            after = page.version(page.size() - 1);
+        }
+        last = Numbers.of(requireNonNull(after));
+    }
+
+    private RescannedVersions.Pages pages(EngineVersionReader from) {
+        RangeScan repeated = requireNonNull(scan);
+        return repeated.range().sort().isByKey()
+                ? new KeyOrderPages(repeated, from)
+                : new SortedPages(repeated, from, budget.keysPerPass(), last);
+    }
+
+    private void countSorted(VersionList sorted) {
+        budget.addSorted(sorted.size());
+        for (int index = 0; index < sorted.size(); index++) {
+            Numbers numbers = sorted.numbers(index);
+            count(numbers.keySize(), numbers.valueSize());
+            budget.tryAdd(numbers.keySize(), keysOnly ? 0 : numbers.valueSize());
+        }
+    }
+
+    @Override
+    public List<KeyValue> finish(long revision) {
+        if (!isStreamed()) {
+            return loadAll();
+        }
+        RevisionPin pin = storage.retain(revision);
+        budget.addPin(pin);
+        return stream(pin);
+    }
+
+    @Override
+    public List<KeyValue> finishUnder(RevisionPin pin) {
+        return isStreamed() ? Collections.unmodifiableList(stream(pin)) : loadAll();
+    }
+
+    private boolean isStreamed() {
+        return budget.isStreaming() && count > 0;
+    }
+
+    private StoredPairs stream(RevisionPin pin) {
+        EngineVersionReader pinned = storage.reader(pin);
+        VersionIndex versions =
+                list != null
+                        ? list.packFor(pinned)
+                        : new RescannedVersions(pages(pinned), count, pinned, pin);
+        return ApiAccess.get().pairs(versions, bytes, keysOnly, pinned, pin);
+    }
+
+    private List<KeyValue> loadAll() {
+        VersionList versions = requireNonNull(list);
+        KeyValue[] pairs = new KeyValue[count];
+        for (int index = 0; index < pairs.length; index++) {
+            StoredVersion version = versions.version(index);
+            pairs[index] =
+                    keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : reader.load(version);
+        }
+        return List.of(pairs);
+    }
+}

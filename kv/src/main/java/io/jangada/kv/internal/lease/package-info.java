@@ -1,0 +1,5 @@
+/** The table of leases. */
+@NullMarked
+package io.jangada.kv.internal.lease;
+
+import org.jspecify.annotations.NullMarked;

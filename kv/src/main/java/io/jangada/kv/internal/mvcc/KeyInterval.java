@@ -1,0 +1,31 @@
+package io.jangada.kv.internal.mvcc;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.Span;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys from {@code start} up to, but not including, {@code end}. Unlike in a {@link Span}, no
+ * key has a special meaning, so any two keys can bound an interval.
+ *
+ * @param end null if the interval has no upper bound
+ */
+public record KeyInterval(Key start, @Nullable Key end) {
+
+    public static KeyInterval of(Span span) {
+        if (span.isSingleKey()) {
+            return new KeyInterval(span.key(), span.key().successor());
+        }
+        return new KeyInterval(span.key(), span.isOpen() ? null : span.end());
+    }
+
+    public boolean isEmpty() {
+        return end != null && end.compareTo(start) <= 0;
+    }
+
+    /** Returns whether the interval ends at {@code key} or later. */
+    public boolean reaches(Key key) {
+        return end == null || end.compareTo(key) >= 0;
+    }
+}

@@ -1,0 +1,216 @@
+package io.jangada.kv.internal.mvcc;
+
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.engine.EngineException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Counts a result while it is built, against the limits that {@link ResultBudget} describes. */
+public final class ResultMeter {
+    /** A pass of a sort selects this fraction of the pairs that may be sorted at once. */
+    private static final int PAGES_PER_SORT = 4;
+
+    private static final int PASSES_MAX = ResultBudget.SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
+
+    private final long bytesMax;
+    private final long keysMax;
+    private final long scannedMax;
+
+    private long bytes;
+    private long keys;
+    private long scanned;
+    private boolean exceeded;
+    private long inlineBytes = Long.MAX_VALUE;
+    private long rescanKeys = Long.MAX_VALUE;
+    private long payloadBytesMax = Long.MAX_VALUE;
+    private long sortedKeysMax = Long.MAX_VALUE;
+    private long sortedKeys;
+    private boolean sortLimitExceeded;
+    private boolean sortsInPasses;
+    private long keysInPasses;
+    private boolean forCommand;
+    private boolean exceedsOnCorruption;
+
+    /** The pins of what the result has left on disk. */
+    private final List<RevisionPin> pins = new ArrayList<>(0);
+
+    public ResultMeter(long bytesMax, long keysMax, long scannedMax) {
+        this.bytesMax = bytesMax;
+        this.keysMax = keysMax;
+        this.scannedMax = scannedMax;
+    }
+
+    public void exceed() {
+        exceeded = true;
+    }
+
+    public void streamAbove(long inlineBytes) {
+        this.inlineBytes = requireNotNegative("inlineBytes", inlineBytes);
+    }
+
+    public void rescanAbove(long keys) {
+        rescanKeys = requireNotNegative("keys", keys);
+    }
+
+    public void limitSortedKeys(long keysMax) {
+        sortedKeysMax = requireNotNegative("keysMax", keysMax);
+    }
+
+    public void sortInPasses() {
+        sortsInPasses = true;
+    }
+
+    public void limitPayload(long bytesMax) {
+        payloadBytesMax = requireNotNegative("bytesMax", bytesMax);
+    }
+
+    public void exceedOnCorruption() {
+        exceedsOnCorruption = true;
+    }
+
+    public boolean isExceeded() {
+        return exceeded;
+    }
+
+    public boolean isSortLimitExceeded() {
+        return sortLimitExceeded;
+    }
+
+    public long keys() {
+        return keys;
+    }
+
+    /** Runs a read that changes nothing; see {@link #exceedOnCorruption}. */
+    public <T> Optional<T> tryRead(Supplier<T> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (EngineException failure) {
+            if (!exceedsOnCorruption || !failure.isCorruption()) {
+                throw failure;
+            }
+            exceeded = true;
+            return Optional.empty();
+        }
+    }
+
+    private static long requireNotNegative(String name, long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException(name + " must not be negative, was " + value);
+        }
+        return value;
+    }
+
+    /** Counts one pair of the result; returns false if the result has no room for it. */
+    public boolean tryAdd(KeyVersion pair, boolean keyOnly) {
+        return tryAdd(pair.key().size(), keyOnly ? 0 : KeyVersion.valueSize(pair));
+    }
+
+    /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
+    void requireRoomFor(long pairs) {
+        exceeded |= pairs > keysMax - keys;
+    }
+
+    /** Whether a range may sort this many pairs at once. */
+    public boolean hasRoomToSort(long pairs) {
+        // Only a streamed result can scan again, and this many pairs make it one.
+        long inlineKeys = sortsInPasses ? inlineBytes / SizeAccounting.OVERHEAD : 0;
+        return pairs <= Math.max(sortedKeysMax, inlineKeys) - sortedKeys;
+    }
+
+    /**
+     * Ends a scan that is certain to sort more {@code pairs} than passes may.
+     *
+     * @param cut whether the range has more pairs than its limit
+     */
+    public void requireRoomForPasses(long pairs, boolean cut) {
+        if (!sortsInPasses
+                || (cut && forCommand)
+                || keysInPasses + pairs > (long) PASSES_MAX * keysPerPass()) {
+            sortLimitExceeded = true;
+            exceeded = true;
+        }
+    }
+
+    public int keysPerPass() {
+        return Math.clamp(Math.ceilDiv(sortedKeysMax, PAGES_PER_SORT), 1, Integer.MAX_VALUE);
+    }
+
+    /** Notes that the writer builds the result, while all other commands wait. */
+    public void startCommand() {
+        forCommand = true;
+    }
+
+    /** Counts the pairs of a range that is sorted in passes, and their cost. */
+    public void addInPasses(long pairs, long cost) {
+        keysInPasses += pairs;
+        add(pairs, cost);
+    }
+
+    public void addSorted(long pairs) {
+        sortedKeys += pairs;
+    }
+
+    public boolean tryAdd(int keySize, int valueSize) {
+        return add(1, SizeAccounting.OVERHEAD + keySize + valueSize);
+    }
+
+    private boolean add(long pairs, long cost) {
+        bytes += cost;
+        keys += pairs;
+        exceeded |=
+                bytes > bytesMax
+                        || keys > keysMax
+                        || bytes - keys * SizeAccounting.OVERHEAD > payloadBytesMax;
+        return !exceeded;
+    }
+
+    /** Whether the result has outgrown what may be loaded at once. */
+    public boolean isStreaming() {
+        return bytes > inlineBytes;
+    }
+
+    /** Whether the result has also outgrown what may be indexed. */
+    public boolean isRescanning() {
+        return isStreaming() && keys > rescanKeys;
+    }
+
+    public void addPin(RevisionPin pin) {
+        pins.add(pin);
+    }
+
+    /** Builds a result. If that throws, the budget is as before and no new pin stays open. */
+    public Result rollBackOnFailure(Supplier<Result> request) {
+        long bytesBefore = bytes;
+        long keysBefore = keys;
+        long scannedBefore = scanned;
+        long sortedBefore = sortedKeys;
+        long inPassesBefore = keysInPasses;
+        boolean exceededBefore = exceeded;
+        boolean sortExceededBefore = sortLimitExceeded;
+        pins.clear();
+        try {
+            return request.get();
+        } catch (RuntimeException failure) {
+            bytes = bytesBefore;
+            keys = keysBefore;
+            scanned = scannedBefore;
+            sortedKeys = sortedBefore;
+            keysInPasses = inPassesBefore;
+            exceeded = exceededBefore;
+            sortLimitExceeded = sortExceededBefore;
+            pins.forEach(RevisionPin::close);
+            throw failure;
+        }
+    }
+
+    /** Counts one key that a range visits; returns false if the range has to stop. */
+    boolean tryScan() {
+        scanned++;
+        exceeded |= scanned > scannedMax;
+        return !exceeded;
+    }
+}

@@ -1,0 +1,126 @@
+package io.jangada.kv.internal.mvcc;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Refusal;
+
+import org.jspecify.annotations.Nullable;
+
+/** The revisions of a store that readers may see. Only the writer publishes and compacts them. */
+public final class StoreHistory {
+    public static final long FIRST_WRITE_REVISION = 2;
+
+    private final VersionStorage storage;
+    private final Object identity = new Object();
+
+    /** Makes versions visible: the writer writes it last, and every reader reads it first. */
+    private volatile long published;
+
+    private volatile long compacted;
+
+    /** The events of each revision up to this one are in key order, later ones in write order. */
+    private volatile long keyOrderUntil;
+
+    public StoreHistory(VersionStorage storage, StoreState state) {
+        this.storage = storage;
+        compacted = state.compactRevision();
+        keyOrderUntil = state.keyOrderUntil();
+        published = state.revision();
+    }
+
+    public VersionStorage storage() {
+        return storage;
+    }
+
+    public boolean isOnDisk() {
+        return storage.isOnDisk();
+    }
+
+    public long revision() {
+        return published;
+    }
+
+    public long compactRevision() {
+        return compacted;
+    }
+
+    public long keyOrderUntil() {
+        return keyOrderUntil;
+    }
+
+    public void publish(long revision) {
+        if (revision != published) {
+            published = revision;
+        }
+    }
+
+    public void compact(long revision) {
+        compacted = revision;
+    }
+
+    public void sortPastEventsByKey() {
+        keyOrderUntil = published;
+    }
+
+    public RevisionPin pin() {
+        while (true) {
+            // Fails only if a compaction passed this revision meanwhile, so there is a newer one.
+            RevisionPin pin = tryPin(published);
+            if (pin != null) {
+                return pin;
+            }
+        }
+    }
+
+    public @Nullable RevisionPin pin(long revision) {
+        boolean readable = revision >= 1 && revision >= compacted && revision <= published;
+        return readable ? tryPin(revision) : null;
+    }
+
+    /**
+     * Pins a revision, even a compacted one; returns null if its versions may have been removed.
+     */
+    public @Nullable RevisionPin tryPin(long revision) {
+        return storage.pins().tryPin(revision) ? new RevisionPin(storage, revision) : null;
+    }
+
+    public @Nullable Refusal checkReadable(long revision, long current) {
+        if (revision > current) {
+            return Refusal.FUTURE_REVISION;
+        }
+        return revision > 0 && revision < compacted ? Refusal.COMPACTED : null;
+    }
+
+    /** The events from {@code revision} on. The caller must have pinned it. */
+    public EventCursor changes(long revision) {
+        return new EventCursor(storage.reader(), revision, () -> keyOrderUntil);
+    }
+
+    /** The rest of a pinned revision from {@code mark} on. */
+    public EventCursor changes(EventCursor.Mark mark) {
+        return new EventCursor(storage.reader(), mark);
+    }
+
+    /**
+     * The version that {@code change} replaced. The caller must have pinned the revision before it.
+     */
+    public @Nullable KeyValue previousVersion(KeyVersion change) {
+        KeyVersion old = peekPreviousVersion(change);
+        return old == null ? null : load(old);
+    }
+
+    /** As {@link #previousVersion}, but does not read the value. */
+    public @Nullable KeyVersion peekPreviousVersion(KeyVersion change) {
+        KeyVersion old = storage.reader().before(change);
+        return old == null || old.isTombstone() ? null : old;
+    }
+
+    /** Returns {@code version} with its value. The caller must have pinned it. */
+    public KeyValue load(KeyVersion version) {
+        return storage.reader().load(version);
+    }
+
+    /** Stands for this store where a reference would keep it in memory after it is replaced. */
+    public Object identity() {
+        return identity;
+    }
+}

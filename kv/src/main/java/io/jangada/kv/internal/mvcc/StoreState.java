@@ -1,0 +1,23 @@
+package io.jangada.kv.internal.mvcc;
+
+import io.jangada.kv.Store;
+
+/**
+ * All of a store between two commands, except its versions and leases.
+ *
+ * @param keyOrderUntil the last revision that {@link Store#sortPastEventsByKey} covers, or 0
+ * @param full whether the quota alarm is raised
+ */
+public record StoreState(
+        long revision,
+        long compactRevision,
+        long keyOrderUntil,
+        boolean full,
+        SizeAccounting.Totals totals,
+        long leaseKeeper,
+        long leaseGrants,
+        long leaseCount) {
+
+    public static final StoreState EMPTY =
+            new StoreState(1, -1, 0, false, SizeAccounting.Totals.ZERO, 0, 0, 0);
+}

@@ -1,0 +1,59 @@
+package io.jangada.kv.internal.mvcc;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
+import io.jangada.kv.Span;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * Reads a {@link VersionStorage}. Any thread may use it for the revisions that it has pinned, and
+ * may or may not see keys that were added after them.
+ */
+public interface VersionReader {
+
+    /** The versions of a key; null if it has none. */
+    @Nullable KeyVersions get(Key key);
+
+    /** The keys of an interval, in order. */
+    Iterable<? extends KeyVersions> in(KeyInterval interval);
+
+    default Iterable<? extends KeyVersions> in(Span span) {
+        if (span.isSingleKey()) {
+            KeyVersions one = get(span.key());
+            return one == null ? List.<KeyVersions>of() : List.of(one);
+        }
+        return in(KeyInterval.of(span));
+    }
+
+    /** Returns {@code version} with its value. */
+    KeyValue load(KeyVersion version);
+
+    /**
+     * Returns a version that the current command replaces, for its result. Where {@code budget}
+     * allows that, the value stays on disk until it is used. Only the writer may call this.
+     */
+    default KeyValue loadReplaced(KeyVersion version, ResultMeter budget) {
+        return load(version);
+    }
+
+    /** The version or tombstone of the key at the revision before {@code change}, if any. */
+    @Nullable KeyVersion before(KeyVersion change);
+
+    /** A cursor before the first change at or after {@code revision}. */
+    ChangeCursor changes(long revision);
+
+    /** Starts a list of pairs for a result that counts against {@code budget}. */
+    PairCollector collector(ResultMeter budget, boolean keysOnly);
+
+    /**
+     * Starts a list for the pairs that {@code range} finds at {@code revision} now. Later writes of
+     * the current command do not change the list.
+     */
+    default PairCollector collector(ResultMeter budget, Range range, long revision) {
+        return collector(budget, range.keysOnly());
+    }
+}

@@ -1,0 +1,78 @@
+package io.jangada.kv.internal.record;
+
+import java.util.Arrays;
+import java.util.function.Supplier;
+
+/** Reads what {@link RecordOutput} wrote, and never reads or allocates beyond the record. */
+public final class RecordInput {
+
+    private final byte[] bytes;
+    private final Supplier<? extends RuntimeException> malformed;
+    private int position;
+
+    /**
+     * @param malformed supplies what to throw for a record that cannot be decoded
+     */
+    RecordInput(byte[] bytes, Supplier<? extends RuntimeException> malformed) {
+        this.bytes = bytes;
+        this.malformed = malformed;
+    }
+
+    int getByte() {
+        check(position < bytes.length);
+        return Byte.toUnsignedInt(bytes[position++]);
+    }
+
+    public long getLong() {
+        long value = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            value = (value << Byte.SIZE) | getByte();
+        }
+        return value;
+    }
+
+    public long getVarint() {
+        long value = 0;
+        for (int shift = 0; ; shift += 7) {
+            check(shift < Long.SIZE);
+            int next = getByte();
+            value |= (next & 0x7fL) << shift;
+            if (next < 0x80) {
+                return value;
+            }
+        }
+    }
+
+    public long getZigZag() {
+        long encoded = getVarint();
+        return (encoded >>> 1) ^ -(encoded & 1);
+    }
+
+    /** Reads a varint that must be a valid array size. */
+    public int getSize() {
+        long size = getVarint();
+        check(size >= 0 && size <= Integer.MAX_VALUE);
+        return (int) size;
+    }
+
+    byte[] getBytes(int count) {
+        check(count <= bytes.length - position);
+        position += count;
+        return Arrays.copyOfRange(bytes, position - count, position);
+    }
+
+    public boolean hasRemaining() {
+        return position < bytes.length;
+    }
+
+    /** Checks that the whole record was read. */
+    public void end() {
+        check(!hasRemaining());
+    }
+
+    void check(boolean wellFormed) {
+        if (!wellFormed) {
+            throw malformed.get();
+        }
+    }
+}

@@ -1,0 +1,357 @@
+package io.jangada.kv.internal.record;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.Lease;
+import io.jangada.kv.Span;
+import io.jangada.kv.Value;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The keys and the encodings of a store's records in an engine; {@code kv/DESIGN.md} lists them.
+ */
+@SuppressWarnings("MutablePublicArray") // an engine takes its keys as arrays, and changes none
+public final class Records {
+
+    static final int FORMAT_VERSION = 1;
+
+    /** A value up to this size is stored in the records of its version. */
+    public static final int INLINE_VALUE_BYTES_MAX = 64;
+
+    /** In {@code CHANGES}, the slot of a revision's {@link Summary}. A change's slot is its id. */
+    static final long SUMMARY_SLOT = 0;
+
+    /** In {@code CHANGES}, the first slot of the copies that give a restored revision its order. */
+    public static final long FIRST_COPY_SLOT = 1L << 62;
+
+    public static final byte[] COMMIT_KEY = {0, 'c'};
+    public static final byte[] GARBAGE_KEY = {0, 'g'};
+
+    private static final int HEAD = 'k';
+    private static final int HISTORY = 'h';
+    private static final int LEASE = 'l';
+    private static final int EVENT_ORDER = 'o';
+
+    public static final byte[] HEADS_END = {HEAD + 1};
+    public static final byte[] LEASES_START = {0, LEASE};
+    public static final byte[] LEASES_END = {0, LEASE + 1};
+    public static final byte[] EVENT_ORDERS_START = {0, EVENT_ORDER};
+    public static final byte[] EVENT_ORDERS_END = {0, EVENT_ORDER + 1};
+
+    private static final int HAS_PREVIOUS = 1;
+    private static final int HAS_LEASE = 2;
+
+    /** Enough for the numbers of most versions. */
+    private static final int NUMBERS_BYTES = 32;
+
+    /** A key of {@code CHANGES}. */
+    public record Position(long revision, long slot) implements Comparable<Position> {
+
+        public static Position of(StoredVersion version) {
+            return new Position(version.modRevision(), version.id());
+        }
+
+        public static Position startOf(long revision) {
+            return new Position(revision, SUMMARY_SLOT);
+        }
+
+        public Position next() {
+            return new Position(revision, slot + 1);
+        }
+
+        public boolean isSummary() {
+            return slot == SUMMARY_SLOT;
+        }
+
+        public boolean isCopy() {
+            return slot >= FIRST_COPY_SLOT;
+        }
+
+        public byte[] key() {
+            return new RecordOutput(2 * Long.BYTES).putLong(revision).putLong(slot).toArray();
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            int order = Long.compare(revision, other.revision);
+            return order == 0 ? Long.compare(slot, other.slot) : order;
+        }
+    }
+
+    /**
+     * A version as {@code CHANGES} holds it.
+     *
+     * @param replaced the version before it, of which only the id, the revision, the value's size
+     *     and whether it is a tombstone are known; null if there was none
+     */
+    public record Change(StoredVersion version, @Nullable StoredVersion replaced) {}
+
+    /**
+     * What is known of a whole revision.
+     *
+     * @param discardedBytes the cumulative bytes that a compaction at it discards
+     * @param reordered whether its events are the copies from {@link #FIRST_COPY_SLOT} on
+     */
+    public record Summary(long changes, long discardedBytes, boolean reordered) {}
+
+    /** The commit record: the store's state, and the id of the next version. */
+    public record Commit(StoreState state, long nextId) {}
+
+    private final CorruptionLatch corruption;
+
+    /** Creates a decoder that reports to {@code corruption}. */
+    public Records(CorruptionLatch corruption) {
+        this.corruption = corruption;
+    }
+
+    public static byte[] headKey(Key key) {
+        return new RecordOutput(1 + key.size())
+                .putByte(HEAD)
+                .putBytes(ApiAccess.get().bytes(key))
+                .toArray();
+    }
+
+    public static Key keyOfHead(byte[] headKey) {
+        return ApiAccess.get().key(Arrays.copyOfRange(headKey, 1, headKey.length));
+    }
+
+    /** The key of the version that the one with this revision and id replaced. */
+    public static byte[] historyKey(Key key, long revision, long id) {
+        return new RecordOutput(2 + key.size() + 2 * Long.BYTES)
+                .putByte(HISTORY)
+                .putVarint(key.size())
+                .putBytes(ApiAccess.get().bytes(key))
+                .putLong(revision)
+                .putLong(id)
+                .toArray();
+    }
+
+    public static byte[] historyKey(StoredVersion successor) {
+        return historyKey(successor.key(), successor.modRevision(), successor.id());
+    }
+
+    /** The id in a key that {@link #historyKey} returned. */
+    public static long successorId(byte[] historyKey) {
+        return ByteBuffer.wrap(historyKey).getLong(historyKey.length - Long.BYTES);
+    }
+
+    public static byte[] leasedKey(long lease, Key key) {
+        return new RecordOutput(1 + Long.BYTES + key.size())
+                .putByte(LEASE)
+                .putLong(lease)
+                .putBytes(ApiAccess.get().bytes(key))
+                .toArray();
+    }
+
+    public static byte[] leasedKeysEnd(long lease) {
+        return ApiAccess.get()
+                .bytes(Span.prefix(ApiAccess.get().key(leasedKey(lease, Key.EMPTY))).end());
+    }
+
+    public static Key keyOfLeased(byte[] leasedKey) {
+        return ApiAccess.get().key(Arrays.copyOfRange(leasedKey, 1 + Long.BYTES, leasedKey.length));
+    }
+
+    public static byte[] valueKey(long id) {
+        return new RecordOutput(Long.BYTES).putLong(id).toArray();
+    }
+
+    public static byte[] leaseKey(long id) {
+        return new RecordOutput(2 + Long.BYTES).putBytes(LEASES_START).putLong(id).toArray();
+    }
+
+    public static byte[] eventOrderKey(long revision) {
+        return new RecordOutput(2 + Long.BYTES)
+                .putBytes(EVENT_ORDERS_START)
+                .putLong(revision)
+                .toArray();
+    }
+
+    public Position position(byte[] changeKey) {
+        RecordInput in = corruption.input(changeKey, "the key of a change");
+        Position position = new Position(in.getLong(), in.getLong());
+        in.end();
+        return position;
+    }
+
+    public static byte[] encode(StoredVersion version) {
+        RecordOutput out = new RecordOutput(NUMBERS_BYTES);
+        write(out, version);
+        return out.toArray();
+    }
+
+    private static void write(RecordOutput out, StoredVersion version) {
+        out.putByte(
+                        (version.hasPrevious() ? HAS_PREVIOUS : 0)
+                                | (version.lease() == 0 ? 0 : HAS_LEASE))
+                .putVarint(version.id())
+                .putVarint(version.modRevision())
+                .putVarint(version.version());
+        if (!version.isTombstone()) {
+            out.putVarint(version.modRevision() - version.createRevision())
+                    .putVarint(version.valueSize());
+        }
+        if (version.lease() != 0) {
+            out.putLong(version.lease());
+        }
+        if (version.isInline()) {
+            out.putBytes(ApiAccess.get().bytes(requireNonNull(version.value())));
+        }
+    }
+
+    public StoredVersion version(Key key, byte[] record) {
+        RecordInput in = corruption.input(record, "a version of a key");
+        StoredVersion version = readVersion(in, key);
+        in.end();
+        return version;
+    }
+
+    private static StoredVersion readVersion(RecordInput in, Key key) {
+        int flags = in.getByte();
+        long id = in.getVarint();
+        long mod = in.getVarint();
+        long version = in.getVarint();
+        in.check(
+                flags <= (HAS_PREVIOUS | HAS_LEASE)
+                        && id > 0
+                        && mod >= StoreHistory.FIRST_WRITE_REVISION);
+        long create = version == 0 ? 0 : mod - in.getVarint();
+        int size = version == 0 ? 0 : in.getSize();
+        long lease = (flags & HAS_LEASE) == 0 ? 0 : in.getLong();
+        Value value = null;
+        if (size <= INLINE_VALUE_BYTES_MAX) {
+            value = size == 0 ? Value.EMPTY : ApiAccess.get().value(in.getBytes(size));
+        }
+        return new StoredVersion(
+                key, id, create, mod, version, lease, size, (flags & HAS_PREVIOUS) != 0, value);
+    }
+
+    static byte[] encode(Change change) {
+        StoredVersion version = change.version;
+        RecordOutput out =
+                new RecordOutput(version.key().size() + NUMBERS_BYTES + INLINE_VALUE_BYTES_MAX);
+        write(
+                out.putVarint(version.key().size()).putBytes(ApiAccess.get().bytes(version.key())),
+                version);
+        StoredVersion replaced = change.replaced;
+        if (replaced != null) {
+            out.putVarint(version.id() - replaced.id())
+                    .putVarint(version.modRevision() - replaced.modRevision())
+                    .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
+        }
+        return out.toArray();
+    }
+
+    public Change change(Position position, byte[] record) {
+        RecordInput in = corruption.input(record, "a change");
+        Key key = ApiAccess.get().key(in.getBytes(in.getSize()));
+        StoredVersion version = readVersion(in, key);
+        in.check(version.modRevision() == position.revision);
+        in.check(version.id() == position.slot || position.isCopy());
+        StoredVersion replaced = null;
+        if (version.hasPrevious()) {
+            long id = version.id() - in.getVarint();
+            long mod = version.modRevision() - in.getVarint();
+            int size = in.getSize();
+            replaced =
+                    new StoredVersion(
+                            key,
+                            id,
+                            0,
+                            mod,
+                            Math.min(size, 1),
+                            0,
+                            Math.max(size - 1, 0),
+                            false,
+                            null);
+        }
+        in.end();
+        return new Change(version, replaced);
+    }
+
+    public static byte[] encode(Summary summary) {
+        return new RecordOutput(2 * Long.BYTES)
+                .putVarint(summary.changes)
+                .putVarint(summary.discardedBytes)
+                .putByte(summary.reordered ? 1 : 0)
+                .toArray();
+    }
+
+    public Summary summary(byte[] record) {
+        RecordInput in = corruption.input(record, "the summary of a revision");
+        Summary summary = new Summary(in.getVarint(), in.getVarint(), in.getByte() != 0);
+        in.end();
+        return summary;
+    }
+
+    public static byte[] encode(Lease lease) {
+        return new RecordOutput(NUMBERS_BYTES)
+                .putLong(lease.id())
+                .putVarint(lease.number())
+                .putVarint(lease.ttl())
+                .putVarint(lease.remaining())
+                .toArray();
+    }
+
+    public Lease lease(byte[] record) {
+        RecordInput in = corruption.input(record, "a lease");
+        Lease lease = new Lease(in.getLong(), in.getVarint(), in.getVarint(), in.getVarint());
+        in.end();
+        return lease;
+    }
+
+    public static byte[] encode(Commit commit) {
+        StoreState state = commit.state;
+        return new RecordOutput(2 * NUMBERS_BYTES)
+                .putVarint(FORMAT_VERSION)
+                .putVarint(commit.nextId)
+                .putVarint(state.revision())
+                .putZigZag(state.compactRevision())
+                .putVarint(state.keyOrderUntil())
+                .putByte(state.full() ? 1 : 0)
+                .putVarint(state.totals().keys())
+                .putVarint(state.totals().writtenBytes())
+                .putVarint(state.totals().compactedBytes())
+                .putVarint(state.totals().replacedBytes())
+                .putLong(state.leaseKeeper())
+                .putVarint(state.leaseGrants())
+                .putVarint(state.leaseCount())
+                .toArray();
+    }
+
+    public Commit commit(byte[] record) {
+        RecordInput in = corruption.input(record, "the commit record");
+        long format = in.getVarint();
+        if (format > FORMAT_VERSION) {
+            throw EngineException.failure(
+                    "the store has format version %d, but this release reads only version %d; start the release that wrote it"
+                            .formatted(format, FORMAT_VERSION),
+                    null);
+        }
+        long nextId = in.getVarint();
+        StoreState state =
+                new StoreState(
+                        in.getVarint(),
+                        in.getZigZag(),
+                        in.getVarint(),
+                        in.getByte() != 0,
+                        new SizeAccounting.Totals(
+                                in.getVarint(), in.getVarint(), in.getVarint(), in.getVarint()),
+                        in.getLong(),
+                        in.getVarint(),
+                        in.getVarint());
+        in.check(format == FORMAT_VERSION && nextId >= 1 && state.revision() >= 1);
+        in.check(state.compactRevision() >= -1 && state.compactRevision() <= state.revision());
+        in.end();
+        return new Commit(state, nextId);
+    }
+}

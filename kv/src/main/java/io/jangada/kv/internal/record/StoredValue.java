@@ -1,0 +1,18 @@
+package io.jangada.kv.internal.record;
+
+import io.jangada.kv.Value;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.VersionReader;
+
+/**
+ * The content of a {@link Value} that stays on disk until it is used.
+ *
+ * @param pin keeps the value, until the receiver of the result releases it
+ */
+public record StoredValue(StoredVersion version, VersionReader reader, RevisionPin pin) {
+
+    public byte[] read() {
+        pin.requireOpen();
+        return ApiAccess.get().bytes(reader.load(version).value());
+    }
+}

@@ -1,0 +1,32 @@
+package io.jangada.kv.internal.record;
+
+import io.jangada.kv.StoredPairs;
+import io.jangada.kv.internal.record.PackedVersions.Numbers;
+
+import java.util.function.Consumer;
+
+/** Finds the versions of a {@link StoredPairs} by their place in the list. */
+public interface VersionIndex {
+
+    int size();
+
+    Numbers numbers(int index);
+
+    /** The version with its key; its value may not be read yet. */
+    StoredVersion version(int index);
+
+    /** Visits all versions, in any order. */
+    default void forEach(Consumer<Numbers> action) {
+        for (int index = 0; index < size(); index++) {
+            action.accept(numbers(index));
+        }
+    }
+
+    /** About how much heap this takes between reads. */
+    long heapBytes();
+
+    /** About how much more it takes while it is read; 0 if a read never scans. */
+    default long scanBytes() {
+        return 0;
+    }
+}

@@ -1,0 +1,174 @@
+package io.jangada.kv.internal.record;
+
+import io.jangada.kv.Store;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The writes that the engine has not received yet. Readers see them on top of the engine, so many
+ * commands share one engine write. Only the writer changes the buffer.
+ *
+ * <p>The buffer is replaced, not cleared, once the engine has its contents. A reader takes the
+ * buffer before it reads the engine, so it finds each earlier write in at least one of them.
+ */
+public final class WriteBuffer {
+
+    /** The heap of a record beyond its bytes: two arrays, a map entry and its place in a batch. */
+    private static final int RECORD_OVERHEAD = 112;
+
+    /** Marks a deleted record, by its identity. */
+    private static final byte[] DELETED = new byte[0];
+
+    private static final List<Table> TABLES = List.of(Table.values());
+
+    private final StorageEngine engine;
+    private final long bytesMax;
+    private volatile List<ConcurrentSkipListMap<byte[], byte[]>> tables = emptyTables();
+    private long bytes;
+
+    public WriteBuffer(StorageEngine engine, long bytesMax) {
+        this.engine = engine;
+        this.bytesMax = bytesMax;
+    }
+
+    private static List<ConcurrentSkipListMap<byte[], byte[]>> emptyTables() {
+        List<ConcurrentSkipListMap<byte[], byte[]>> empty = new ArrayList<>(TABLES.size());
+        TABLES.forEach(ignored -> empty.add(new ConcurrentSkipListMap<>(Arrays::compareUnsigned)));
+        return empty;
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    private ConcurrentSkipListMap<byte[], byte[]> of(Table table) {
+        return tables.get(table.ordinal());
+    }
+
+    public void put(Table table, byte[] key, byte[] value) {
+        of(table).put(key, value);
+        bytes += RECORD_OVERHEAD + (long) key.length + value.length;
+    }
+
+    public void delete(Table table, byte[] key) {
+        put(table, key, DELETED);
+    }
+
+    public boolean isFull() {
+        return bytes > bytesMax;
+    }
+
+    /** The heap that the buffered writes take. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Call this only where a crash leaves records from which {@link Store#open} recovers. */
+    public void writeIfFull() {
+        if (isFull()) {
+            write();
+        }
+    }
+
+    /** Gives the buffered writes to the engine, as one atomic batch. */
+    public void write() {
+        if (bytes == 0) {
+            return;
+        }
+        WriteBatch batch = new WriteBatch();
+        for (Table table : TABLES) {
+            of(table)
+                    .forEach((key, value) -> {
+                        if (isDeleted(value)) {
+                            batch.delete(table, key);
+                        } else {
+                            batch.put(table, key, value);
+                        }
+                    });
+        }
+        engine.write(batch);
+        tables = emptyTables();
+        bytes = 0;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isDeleted(byte[] value) {
+        return value == DELETED;
+    }
+
+    /** Returns a reader of {@code stored} with the buffered writes applied. */
+    public EngineReader over(EngineReader stored) {
+        return new EngineReader() {
+            @Override
+            public byte @Nullable [] get(Table table, byte[] key) {
+                byte[] buffered = of(table).get(key);
+                if (buffered == null) {
+                    return stored.get(table, key);
+                }
+                return isDeleted(buffered) ? null : buffered;
+            }
+
+            @Override
+            public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
+                if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
+                    return;
+                }
+                var buffered = to == null ? of(table).tailMap(from) : of(table).subMap(from, to);
+                Merge merge = new Merge(buffered.entrySet().iterator(), visitor);
+                stored.scan(table, from, to, merge);
+                merge.visitRest();
+            }
+        };
+    }
+
+    /** Merges buffered records into a scan of the engine; they replace those with the same key. */
+    private static final class Merge implements EngineReader.Visitor {
+        private final Iterator<Map.Entry<byte[], byte[]>> buffered;
+        private final EngineReader.Visitor visitor;
+        private Map.@Nullable Entry<byte[], byte[]> next;
+        private boolean continues = true;
+
+        Merge(Iterator<Map.Entry<byte[], byte[]>> buffered, EngineReader.Visitor visitor) {
+            this.buffered = buffered;
+            this.visitor = visitor;
+            this.next = buffered.hasNext() ? buffered.next() : null;
+        }
+
+        @Override
+        public boolean visit(byte[] key, byte[] value) {
+            while (next != null) {
+                int order = Arrays.compareUnsigned(next.getKey(), key);
+                if (order > 0) {
+                    break;
+                }
+                visitBuffered(next);
+                if (order == 0 || !continues) {
+                    return continues;
+                }
+            }
+            continues = visitor.visit(key, value);
+            return continues;
+        }
+
+        void visitRest() {
+            while (continues && next != null) {
+                visitBuffered(next);
+            }
+        }
+
+        private void visitBuffered(Map.Entry<byte[], byte[]> record) {
+            continues =
+                    isDeleted(record.getValue())
+                            || visitor.visit(record.getKey(), record.getValue());
+            next = buffered.hasNext() ? buffered.next() : null;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.jangada.kv.internal.watch;
+
+import io.jangada.kv.Span;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+
+/**
+ * The events that a watcher receives.
+ *
+ * @param previous whether they carry the previous versions
+ */
+public record EventFilter(Span span, boolean puts, boolean deletes, boolean previous) {
+    boolean acceptsType(KeyVersion change) {
+        return change.isTombstone() ? deletes : puts;
+    }
+
+    boolean accepts(KeyVersion change) {
+        return acceptsType(change) && span.contains(change.key());
+    }
+}

@@ -1,0 +1,97 @@
+package io.jangada.kv.internal.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Value;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The bound of the cache, and readers that fill it while the writer changes a key. */
+final class HeadCacheTest {
+
+    private static final int CAPACITY = 64 << 10;
+    private static final Key KEY = Key.of("a");
+
+    private final HeadCache cache = new HeadCache(CAPACITY);
+
+    private static StoredVersion head(Key key, long id, int valueSize) {
+        return StoredVersion.of(
+                new KeyValue(key, 2, 2, 1, Value.of("v".repeat(valueSize)), 0), id, false);
+    }
+
+    private @Nullable StoredVersion cached(Key key) {
+        return HeadCache.head(cache.entry(cache.slotOf(key)), key);
+    }
+
+    @Test
+    void staysWithinItsCapacity() {
+        for (int i = 1; i < 2_000; i++) {
+            Key key = Key.of("k" + i);
+            cache.update(key, head(key, i, i));
+            assertThat(cache.bytes()).isLessThanOrEqualTo(CAPACITY);
+        }
+        assertThat(cache.bytes()).isGreaterThan(CAPACITY / 2);
+    }
+
+    @Test
+    void keepsEveryKeyWhileAllFit() {
+        List<Key> keys = IntStream.range(0, 200).mapToObj(i -> Key.of("k" + i)).toList();
+        keys.forEach(key -> cache.update(key, head(key, 1, 100)));
+
+        assertThat(keys).allMatch(key -> cached(key) != null);
+    }
+
+    @Test
+    void dropsTheOldestOfTooManyKeysInOneSlot() {
+        List<Key> keys =
+                IntStream.range(0, 100_000)
+                        .mapToObj(i -> Key.of("k" + i))
+                        .filter(key -> cache.slotOf(key) == 0)
+                        .limit(HeadCache.KEYS_PER_SLOT_MAX + 1)
+                        .toList();
+        long emptyBytes = cache.bytes();
+        keys.forEach(key -> cache.update(key, head(key, 1, 1)));
+        assertThat(keys).filteredOn(key -> cached(key) == null).containsExactly(keys.getFirst());
+
+        keys.forEach(key -> cache.update(key, null));
+        assertThat(keys).allMatch(key -> cached(key) == null);
+        assertThat(cache.bytes()).isEqualTo(emptyBytes);
+    }
+
+    @Test
+    void keepsAKeyThatIsReadWhileOthersPassThrough() {
+        cache.update(KEY, head(KEY, 1, 1));
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(cached(KEY)).isNotNull();
+            Key other = Key.of("k" + i);
+            cache.update(other, head(other, 1, 1_000));
+        }
+    }
+
+    @Test
+    void keepsALargeVersionWithoutItsValue() {
+        cache.update(KEY, head(KEY, 1, CAPACITY / 4));
+
+        assertThat(cached(KEY)).isEqualTo(head(KEY, 1, CAPACITY / 4).with(null));
+    }
+
+    @Test
+    void readerCannotCacheAVersionThatWasReplacedMeanwhile() {
+        int slot = cache.slotOf(KEY);
+        for (int round = 0; round < 2; round++) { // from an unused slot, then from an emptied one
+            HeadCache.Entry seen = cache.entry(slot);
+            cache.update(KEY, null);
+            cache.fill(slot, seen, head(KEY, 1, 1));
+            assertThat(cached(KEY)).isNull();
+        }
+        cache.fill(slot, cache.entry(slot), head(KEY, 2, 1));
+        assertThat(cached(KEY)).isEqualTo(head(KEY, 2, 1));
+    }
+}
