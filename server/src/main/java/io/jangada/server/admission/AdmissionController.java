@@ -1,10 +1,13 @@
 package io.jangada.server.admission;
 
+import io.jangada.node.Clock;
 import io.jangada.server.memory.CallMemory;
+import io.jangada.server.schedule.Scheduler;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +19,7 @@ import java.util.function.BooleanSupplier;
  * member can serve. All other calls, such as health, maintenance and membership, are always
  * admitted. Connections with few calls in flight have headroom beyond the limits.
  */
-public final class AdmissionController implements AutoCloseable {
+public final class AdmissionController {
     private static final String KV = "/etcdserverpb.KV/";
     private static final Set<String> LIMITED_METHODS =
             Set.of(KV + "Range", KV + "RangeStream", KV + "Put", KV + "DeleteRange", KV + "Txn");
@@ -93,8 +96,17 @@ public final class AdmissionController implements AutoCloseable {
      * Starts to adapt the limit to the lag of {@code loops}. Until then the limit is at its
      * maximum.
      */
-    public void monitor(Iterable<EventExecutor> loops) {
-        sampler = new LagSampler(loops, UPDATE_INTERVAL_MILLIS, this::updateLimit);
+    public void monitor(Iterable<EventExecutor> loops, Scheduler scheduler, Clock clock) {
+        Scheduler.Slot slot = scheduler.newSlot("sampling the lag of the event loops");
+        LagSampler started =
+                new LagSampler(
+                        loops,
+                        clock,
+                        Duration.ofMillis(UPDATE_INTERVAL_MILLIS),
+                        slot::wake,
+                        this::updateLimit);
+        sampler = started;
+        slot.start(started);
     }
 
     /** Returns whether the limit is below its maximum, so that it needs further samples. */
@@ -149,13 +161,5 @@ public final class AdmissionController implements AutoCloseable {
     /** Returns the current limit on calls in flight. */
     public int limit() {
         return currentLimit;
-    }
-
-    @Override
-    public void close() {
-        LagSampler lag = sampler;
-        if (lag != null) {
-            lag.close();
-        }
     }
 }

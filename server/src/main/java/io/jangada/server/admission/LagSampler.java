@@ -1,20 +1,24 @@
 package io.jangada.server.admission;
 
+import io.jangada.node.Clock;
+import io.jangada.node.Part;
+import io.jangada.server.schedule.CoalescingTimer;
 import io.netty.util.concurrent.EventExecutor;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
 import java.util.function.LongPredicate;
 
 /**
  * Reports the lag of event loops at a fixed interval while calls arrive. A member without calls has
- * no probes and no samples, so its loops and this thread sleep.
+ * no probes and no samples, so its loops and this part sleep.
  */
-final class LagSampler implements AutoCloseable {
+final class LagSampler implements Part, AutoCloseable {
     private final Iterable<EventExecutor> loops;
-    private final long intervalMillis;
     private final LongPredicate listener;
-    private final Thread thread;
+    private final CoalescingTimer timer;
+    private @Nullable EventLoopLag probes;
 
     /** Whether a call has arrived since the last sample. */
     private volatile boolean busy;
@@ -23,47 +27,58 @@ final class LagSampler implements AutoCloseable {
      * @param listener receives each sample in nanoseconds, and returns whether it needs another one
      *     even if no call arrives
      */
-    LagSampler(Iterable<EventExecutor> loops, long intervalMillis, LongPredicate listener) {
+    LagSampler(
+            Iterable<EventExecutor> loops,
+            Clock clock,
+            Duration interval,
+            Runnable wake,
+            LongPredicate listener) {
         this.loops = loops;
-        this.intervalMillis = intervalMillis;
         this.listener = listener;
-        this.thread = Thread.ofPlatform().name("jangada-admission").daemon().unstarted(this::run);
-        thread.start();
+        this.timer = new CoalescingTimer(clock, interval, wake, this::sample);
     }
 
     /** Called for each call, on any thread. */
     void markBusy() {
         if (!busy) {
             busy = true;
-            LockSupport.unpark(thread);
-        }
-    }
-
-    private void run() {
-        try {
-            while (!Thread.interrupted()) {
-                if (busy) {
-                    sampleWhileBusy();
-                } else {
-                    LockSupport.park(this);
-                }
-            }
-        } catch (InterruptedException _) {
-            // The sampler is closed.
-        }
-    }
-
-    private void sampleWhileBusy() throws InterruptedException {
-        try (EventLoopLag lag = EventLoopLag.of(loops)) {
-            do {
-                busy = false;
-                TimeUnit.MILLISECONDS.sleep(intervalMillis);
-            } while (listener.test(lag.takeMaxLagNanos()) || busy || lag.isLate());
+            timer.request();
         }
     }
 
     @Override
+    public boolean turn() {
+        if (probes == null && timer.isRequested()) {
+            busy = false;
+            probes = EventLoopLag.of(loops);
+        }
+        return timer.turn();
+    }
+
+    private void sample() {
+        boolean wasBusy = busy;
+        busy = false;
+        if (probes == null
+                || listener.test(probes.takeMaxLagNanos())
+                || wasBusy
+                || probes.isLate()) {
+            timer.request();
+        } else {
+            close();
+        }
+    }
+
+    @Override
+    public long patience(long usual) {
+        return timer.patience(usual);
+    }
+
+    /** Stops the probes. */
+    @Override
     public void close() {
-        thread.interrupt();
+        if (probes != null) {
+            probes.close();
+            probes = null;
+        }
     }
 }

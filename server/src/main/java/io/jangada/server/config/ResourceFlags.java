@@ -1,7 +1,7 @@
 package io.jangada.server.config;
 
+import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.node.Seed;
-import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.memory.HeapSizing;

@@ -1,20 +1,24 @@
 package io.jangada.server.datadir;
 
 import io.jangada.kv.engine.EngineException;
+import io.jangada.node.Clock;
+import io.jangada.node.Part;
+
+import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the store's table files back on a thread of its own, so that a corrupt block is found while
+ * Reads the store's table files back, one in each turn, so that a corrupt block is found while
  * other members still have an intact store.
  */
-public final class StoreScrubber implements AutoCloseable {
+public final class StoreScrubber implements Part {
     private static final System.Logger LOG = System.getLogger(StoreScrubber.class.getName());
 
     /** An average: a file is read at full speed, and the pause follows. */
@@ -23,26 +27,29 @@ public final class StoreScrubber implements AutoCloseable {
     private final StoreDirectory store;
     private final Duration interval;
 
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("jangada-store-scrub").unstarted(this::run);
+    private final Clock clock;
 
+    /** The files that the current pass has yet to read; null between passes. */
+    private @Nullable ArrayDeque<Path> remaining;
+
+    private final List<Path> damagedInPass = new ArrayList<>();
+    private long dueNanos;
     private volatile long passes;
     private volatile List<Path> damagedFiles = List.of();
 
     /**
-     * @param interval the pause before each pass; zero turns scrubbing off
+     * @param interval the pause before each pass
      */
-    public StoreScrubber(StoreDirectory store, Duration interval) {
+    public StoreScrubber(StoreDirectory store, Duration interval, Clock clock) {
+        this.clock = clock;
         this.store = store;
         this.interval = interval;
     }
 
-    /** Starts the thread, unless it was started before. */
-    public synchronized void start() {
-        if (!interval.isZero() && thread.getState() == Thread.State.NEW) {
-            thread.start();
-        }
+    /** Begins the pause before a pass. Call it before the first turn. */
+    public void scheduleNextPass() {
+        remaining = null;
+        dueNanos = clock.now() + interval.toNanos();
     }
 
     public long passes() {
@@ -60,32 +67,40 @@ public final class StoreScrubber implements AutoCloseable {
                         .count();
     }
 
-    private void run() {
-        try {
-            while (pause(interval.toNanos())) {
-                scrub();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    @Override
+    public boolean turn() {
+        if (clock.now() - dueNanos < 0) {
+            return false;
         }
+        if (remaining == null) {
+            remaining = new ArrayDeque<>(store.engines().tableFiles());
+        }
+        Path file = remaining.poll();
+        if (file != null) {
+            scrub(file);
+        } else {
+            damagedFiles = List.copyOf(damagedInPass);
+            damagedInPass.clear();
+            passes = passes() + 1;
+            scheduleNextPass();
+        }
+        return true;
     }
 
-    private void scrub() throws InterruptedException {
-        List<Path> damaged = new ArrayList<>();
-        for (Path file : store.engines().tableFiles()) {
-            long bytes = file.toFile().length();
-            try {
-                store.engines().verifyTable(file);
-            } catch (EngineException failure) {
-                damaged.add(file);
-                report(file, failure);
-            }
-            if (!pause(TimeUnit.SECONDS.toMicros(bytes) / BYTES_PER_SECOND * 1000)) {
-                return;
-            }
+    @Override
+    public long patience(long usual) {
+        return Math.clamp(dueNanos - clock.now(), 0, usual);
+    }
+
+    private void scrub(Path file) {
+        long bytes = file.toFile().length();
+        try {
+            store.engines().verifyTable(file);
+        } catch (EngineException failure) {
+            damagedInPass.add(file);
+            report(file, failure);
         }
-        damagedFiles = damaged;
-        passes = passes() + 1;
+        dueNanos = clock.now() + TimeUnit.SECONDS.toMicros(bytes) / BYTES_PER_SECOND * 1000;
     }
 
     /** The engine has recorded a corruption, and the apply thread starts its repair. */
@@ -95,16 +110,5 @@ public final class StoreScrubber implements AutoCloseable {
                 failure.isCorruption()
                         ? "scrubbing found " + file + " corrupt"
                         : "scrubbing cannot read " + file + ": " + failure.getMessage());
-    }
-
-    /** Returns false once the scrubber is closed. */
-    private boolean pause(long nanos) throws InterruptedException {
-        return !closed.await(nanos, TimeUnit.NANOSECONDS);
-    }
-
-    /** Does not wait for the file that is being read, which needs nothing of the engine. */
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

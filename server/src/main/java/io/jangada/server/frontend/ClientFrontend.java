@@ -13,7 +13,6 @@ import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
 import io.jangada.server.http.ConnectionSteering;
 import io.jangada.server.http.ConnectionTable;
-import io.jangada.server.http.EventLoops;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.HttpHandler;
 import io.jangada.server.http.HttpServer;
@@ -46,15 +45,12 @@ public final class ClientFrontend implements AutoCloseable {
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
 
     private final ServerConfig config;
-    private final AdmissionController admission;
     private final ConnectionTable connections;
     private final List<HttpServer> servers = new ArrayList<>();
 
-    private ClientFrontend(
-            ServerConfig config, AdmissionController admission, MemoryAccount memory) {
+    private ClientFrontend(ServerConfig config, MemoryAccount memory) {
         this.connections = new ConnectionTable(memory);
         this.config = config;
-        this.admission = admission;
     }
 
     /** Binds all client ports and starts serving. */
@@ -83,10 +79,9 @@ public final class ClientFrontend implements AutoCloseable {
                         config.receiveBytesMax(),
                         admission,
                         httpUrls.isEmpty() ? http : new Router(Map.of()));
-        admission.monitor(EventLoops.connections());
         ConnectionSteering steering =
                 new ConnectionSteering(services.executor().replica().readiness()::turnsClientsAway);
-        ClientFrontend frontend = new ClientFrontend(config, admission, services.memory());
+        ClientFrontend frontend = new ClientFrontend(config, services.memory());
         try {
             frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
             frontend.serve("listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
@@ -191,7 +186,6 @@ public final class ClientFrontend implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + SHUTDOWN_GRACE.toNanos();
         servers.forEach(HttpServer::startDraining);
         servers.forEach(server -> server.awaitDrained(deadlineNanos));
-        admission.close();
         servers.forEach(HttpServer::close);
         servers.forEach(server -> server.awaitDrained(deadlineNanos + SHUTDOWN_GRACE.toNanos()));
     }

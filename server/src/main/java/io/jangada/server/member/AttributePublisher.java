@@ -1,7 +1,11 @@
 package io.jangada.server.member;
 
 import io.jangada.kv.Result;
+import io.jangada.node.Clock;
+import io.jangada.node.NodeListener;
 import io.jangada.node.Outcome;
+import io.jangada.node.Part;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -9,69 +13,73 @@ import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StoreEventLog;
+import io.jangada.server.schedule.CoalescingTimer;
 
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
  * Publishes this member's name, priority, client URLs and quota through the log, and logs why the
- * quota in effect differs from a member's flag. A thread polls for changes, because the quota to
- * publish depends on the cluster version and on the conversion of the store.
+ * quota in effect differs from a member's flag. It checks again after commands are applied, because
+ * the quota to publish depends on the cluster version and on the conversion of the store.
  */
-final class AttributePublisher implements AutoCloseable {
+final class AttributePublisher implements NodeListener {
     private static final System.Logger LOG = System.getLogger(AttributePublisher.class.getName());
 
     /** The cluster version from which the attributes contain the quota. */
     private static final int QUOTA_VERSION = 2;
 
-    private static final long POLL_MILLIS = 250;
+    private static final Duration CHECK_DELAY = Duration.ofMillis(250);
 
     private final ServerConfig config;
     private final Replica replica;
     private final MemberAttributes attributes;
     private final ClusterQuota quota;
     private final List<String> clientUrls;
-    private final AtomicBoolean started = new AtomicBoolean();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CoalescingTimer timer;
 
-    // Owned by the caller of start, and then by the polling thread.
+    // Owned by the caller of start, and then by the timer.
+    private CompletableFuture<Boolean> publication = CompletableFuture.completedFuture(true);
     private String loggedDifference = "";
 
     AttributePublisher(
-            ServerConfig config, Replica replica, MemberAttributes attributes, ClusterQuota quota) {
+            ServerConfig config,
+            Replica replica,
+            MemberAttributes attributes,
+            ClusterQuota quota,
+            Clock clock,
+            Runnable wake) {
         this.config = config;
         this.replica = replica;
         this.attributes = attributes;
         this.quota = quota;
         this.clientUrls = MemberUrl.texts(config.advertiseClientUrls());
+        this.timer = new CoalescingTimer(clock, CHECK_DELAY, wake, this::check);
     }
 
-    /** Publishes the attributes unless they are current, and waits. Returns whether they are. */
-    boolean publish() {
+    /** Publishes the attributes unless they are current. Completes with whether they are. */
+    CompletableFuture<Boolean> publish() {
         long quotaBytes = replica.clusterVersion() < QUOTA_VERSION ? 0 : quota.bytesToPublish();
         int priority = config.leaderPriority();
         if (replica.memberView()
                 .hasPublished(replica.self(), priority, config.name(), clientUrls, quotaBytes)) {
-            return true;
+            return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Outcome<Result>> outcome = new CompletableFuture<>();
         replica.publishAttributes(
                 priority, config.name(), clientUrls, quotaBytes, outcome::complete);
-        return outcome.join() instanceof Outcome.Applied;
+        return outcome.thenApply(Outcome.Applied.class::isInstance);
     }
 
-    /** Keeps the attributes current from now on. Call it when the member has caught up. */
-    void start() {
-        if (started.getAndSet(true)) {
-            return;
-        }
+    /**
+     * Returns the part that keeps the attributes current. Call it when the member has caught up.
+     */
+    Part start() {
         if (config.isQuotaSet()
                 && replica.clusterVersion() < QUOTA_VERSION
                 && quota.ownBytes() < config.quotaBytes()) {
@@ -82,20 +90,29 @@ final class AttributePublisher implements AutoCloseable {
                             .formatted(quota.ownBytes()));
         }
         logDifference();
-        Thread.ofPlatform().daemon().name("jangada-attributes").start(this::poll);
+        timer.request();
+        return timer;
     }
 
-    private void poll() {
-        try {
-            while (!closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                // Only the quota can change, and a lower version does not publish it.
-                if (replica.clusterVersion() >= QUOTA_VERSION && publish()) {
-                    logDifference();
-                }
+    void onApplied() {
+        timer.request();
+    }
+
+    @Override
+    public void membershipChanged(Members members) {
+        timer.request();
+    }
+
+    private void check() {
+        // Only the quota can change, and a lower version does not publish it.
+        if (replica.clusterVersion() >= QUOTA_VERSION && publication.isDone()) {
+            publication = publish();
+            if (publication.getNow(false)) {
+                logDifference();
+                return;
             }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
         }
+        timer.request();
     }
 
     private void logDifference() {
@@ -128,10 +145,5 @@ final class AttributePublisher implements AutoCloseable {
 
     private static String describe(long bytes) {
         return bytes == ClusterQuota.NONE ? "none" : bytes + " bytes";
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

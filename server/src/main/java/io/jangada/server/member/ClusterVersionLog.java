@@ -2,6 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
+import io.jangada.node.Part;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.MemberAttributes;
@@ -11,25 +12,20 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Logs the cluster version, the members that keep it from rising, and its rise. A thread polls the
- * node for changes until the version is the highest that this release supports.
+ * Logs the cluster version, the members that keep it from rising, and its rise. It polls the node
+ * for changes until the version is the highest that this release supports. Start it when the member
+ * has caught up, because the version is too low while the log is replayed.
  */
-final class ClusterVersionLog implements AutoCloseable {
+final class ClusterVersionLog implements Part {
     private static final System.Logger LOG = System.getLogger(ClusterVersionLog.class.getName());
     private static final long POLL_MILLIS = 250;
 
     private final Node<?> node;
     private final MemberAttributes attributes;
     private final int allowed;
-    private final AtomicBoolean started = new AtomicBoolean();
-    private final CountDownLatch closed = new CountDownLatch(1);
-
-    // Owned by the caller of start, and then by the polling thread.
     private int loggedVersion;
     private List<String> loggedHolders = List.of();
 
@@ -42,32 +38,15 @@ final class ClusterVersionLog implements AutoCloseable {
         this.allowed = allowed;
     }
 
-    /**
-     * Logs the current state, and from then on its changes. Call it when the member has caught up,
-     * because the version is too low while the log is replayed. Idempotent.
-     */
-    void start() {
-        if (started.getAndSet(true)) {
-            return;
-        }
-        logChanges();
-        if (loggedVersion < ClusterVersion.LATEST) {
-            Thread.ofPlatform().daemon().name("jangada-cluster-version").start(this::poll);
-        }
+    @Override
+    public long patience(long usual) {
+        return loggedVersion < ClusterVersion.LATEST
+                ? Math.min(usual, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS))
+                : usual;
     }
 
-    private void poll() {
-        try {
-            while (loggedVersion < ClusterVersion.LATEST
-                    && !closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                logChanges();
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void logChanges() {
+    @Override
+    public boolean turn() {
         int version = node.clusterVersion();
         if (version != loggedVersion) {
             logVersion(version);
@@ -80,6 +59,7 @@ final class ClusterVersionLog implements AutoCloseable {
                     "the cluster version stays at " + version + ": " + String.join("; ", holders));
         }
         loggedHolders = holders;
+        return false;
     }
 
     private void logVersion(int version) {
@@ -115,10 +95,5 @@ final class ClusterVersionLog implements AutoCloseable {
             }
         }
         return holders;
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

@@ -5,6 +5,8 @@ import io.jangada.database.consistency.CheckResult;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.node.Clock;
+import io.jangada.node.Part;
 import io.jangada.node.Stop;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -16,87 +18,82 @@ import io.jangada.server.etcd.state.Replica;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Runs a member's {@link ConsistencyChecker} on a thread of its own, and acts on its verdicts. */
-final class ConsistencyCheckRunner implements CheckHost, AutoCloseable {
+/** Runs a member's {@link ConsistencyChecker} as a part that blocks, and acts on its verdicts. */
+final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
     private static final System.Logger LOG =
             System.getLogger(ConsistencyCheckRunner.class.getName());
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ConsistencyChecker checker;
-    private final Semaphore work;
+    private final Clock clock;
     private final Replica replica;
     private final StoreDirectory store;
     private final CorruptAlarmFile alarmFile;
     private final Function<ServerId, String> names;
     private final Stop stop;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("jangada-consistency-check").unstarted(this::run);
+    private final Runnable onTrustChanged;
 
-    private volatile boolean closed;
-    private Runnable onTrustChanged = () -> {};
-    private long nextTransferNanos = System.nanoTime();
+    private long nextTransferNanos;
+    private long idleNanos;
+    private volatile boolean stopped;
 
     /**
-     * @param work is released when the checker has been given something to do
      * @param stop receives the corruption of a store that is to be rebuilt
      */
     ConsistencyCheckRunner(
             ConsistencyChecker checker,
-            Semaphore work,
+            Clock clock,
             Replica replica,
             StoreDirectory store,
             CorruptAlarmFile alarmFile,
             Function<ServerId, String> names,
-            Stop stop) {
+            Stop stop,
+            Runnable onTrustChanged) {
         this.checker = checker;
-        this.work = work;
+        this.clock = clock;
         this.replica = replica;
         this.store = store;
         this.alarmFile = alarmFile;
         this.names = names;
         this.stop = stop;
-    }
-
-    /** Starts the thread, which runs {@code onTrustChanged} after {@link Replica#trust} changes. */
-    void start(Runnable onTrustChanged) {
         this.onTrustChanged = onTrustChanged;
-        thread.start();
+        this.nextTransferNanos = clock.now();
     }
 
-    private void run() {
-        try (checker) {
-            StoreTrust reported = checker.trust();
-            while (!closed) {
-                long idleNanos = checker.turn(this, System.nanoTime());
-                if (checker.trust() != reported) {
-                    reported = checker.trust();
-                    onTrustChanged.run();
-                }
-                transferLeadershipIfCorrupt();
-                if (work.tryAcquire(idleNanos, TimeUnit.NANOSECONDS)) {
-                    work.drainPermits();
-                }
+    @Override
+    public boolean turn() {
+        if (stopped) {
+            return false;
+        }
+        try {
+            StoreTrust before = checker.trust();
+            idleNanos = checker.turn(this, clock.now());
+            if (checker.trust() != before) {
+                onTrustChanged.run();
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+            transferLeadershipIfCorrupt();
         } catch (RuntimeException | Error fault) {
-            if (!closed) {
+            if (!stopped) {
+                stopped = true;
                 stop.fatal("the consistency check failed", fault);
             }
         }
+        return idleNanos <= 0;
+    }
+
+    @Override
+    public long patience(long usual) {
+        return stopped ? usual : Math.min(usual, idleNanos);
     }
 
     /**
      * A leader with the alarm neither renews nor expires leases, so a trusted voter should lead.
      */
     private void transferLeadershipIfCorrupt() {
-        long now = System.nanoTime();
+        long now = clock.now();
         if (!replica.isCorrupt() || !replica.isLeader() || now - nextTransferNanos < 0) {
             return;
         }
@@ -204,17 +201,14 @@ final class ConsistencyCheckRunner implements CheckHost, AutoCloseable {
         LOG.log(Level.WARNING, "serving without the initial consistency check: " + reason);
     }
 
-    /** Waits for the piece that is being hashed, so that the store can be closed afterwards. */
+    /** Ends the checks. A turn that is still running may then fail without stopping the member. */
+    void cancel() {
+        stopped = true;
+    }
+
+    /** Releases the checker's snapshots, so that the store can be closed. */
     @Override
     public void close() {
-        closed = true;
-        work.release();
-        try {
-            if (thread.isAlive()) {
-                boolean _ = thread.join(CLOSE_TIMEOUT);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        checker.close();
     }
 }

@@ -1,71 +1,135 @@
 package io.jangada.server.member;
 
+import io.jangada.database.internal.timer.AutoCompaction;
+import io.jangada.database.internal.timer.LeaseTimer;
+import io.jangada.node.Clock;
 import io.jangada.node.Node;
+import io.jangada.node.Part;
 import io.jangada.node.Stop;
+import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.StoreScrubber;
-import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.http.EventLoops;
+import io.jangada.server.schedule.Scheduler;
 
-import org.jspecify.annotations.Nullable;
+import java.security.SecureRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The work that a member does on timers, without a client's request. */
+/**
+ * The work that a member does without a client's request. Each job is a passive part on the
+ * member's clock; this class says what wakes it and when it starts. A new timer belongs here.
+ */
 final class Housekeeping implements AutoCloseable {
+    private final ServerConfig config;
+    private final MemberState state;
     private final Replica replica;
-    private final AutoCompaction compaction;
-    private final ClusterVersionLog versionLog;
+    private final Node<?> node;
+    private final Scheduler scheduler = new Scheduler();
+    private final LeaseTimer leases;
+    private final Scheduler.Slot publisherSlot = scheduler.newSlot("publishing the attributes");
     private final AttributePublisher publisher;
     private final StoreScrubber scrubber;
     private final ConsistencyCheckRunner checks;
-    private @Nullable ReadinessMonitor monitor;
+    private final AtomicBoolean caughtUp = new AtomicBoolean();
 
-    Housekeeping(ServerConfig config, MemberState state, Replica replica, Node<?> node, Stop stop) {
+    /** Starts lease expiry. */
+    Housekeeping(
+            ServerConfig config,
+            MemberState state,
+            Replica replica,
+            Node<?> node,
+            Stop stop,
+            Runnable onTrustChanged) {
+        this.config = config;
+        this.state = state;
         this.replica = replica;
-        compaction = new AutoCompaction(replica, config.compaction());
-        versionLog = new ClusterVersionLog(node, state.attributes(), config.maxClusterVersion());
-        publisher = new AttributePublisher(config, replica, state.attributes(), state.quota());
-        scrubber = new StoreScrubber(state.store(), config.scrubInterval());
+        this.node = node;
+        Clock clock = state.clock();
+        Scheduler.Slot leaseSlot = scheduler.newSlot("lease expiry check");
+        leases = new LeaseTimer(replica, clock, new SecureRandom()::nextLong, leaseSlot::wake);
+        publisher =
+                new AttributePublisher(
+                        config,
+                        replica,
+                        state.attributes(),
+                        state.quota(),
+                        clock,
+                        publisherSlot::wake);
+        scrubber = new StoreScrubber(state.store(), config.scrubInterval(), clock);
         checks =
                 new ConsistencyCheckRunner(
                         state.checker(),
-                        state.checkerWork(),
+                        clock,
                         replica,
                         state.store(),
                         new CorruptAlarmFile(config.dataDir()),
                         state.attributes()::name,
-                        stop);
+                        stop,
+                        onTrustChanged);
+        state.applied()
+                .connect(() -> {
+                    leases.onApplied();
+                    publisher.onApplied();
+                });
+        node.addListener(leases);
+        node.addListener(publisher);
+        leases.onApplied(); // The node is running already.
+        leaseSlot.start(leases);
     }
 
-    void start(java.util.function.BooleanSupplier wasReady, Runnable followReadiness) {
-        checks.start(followReadiness);
-        monitor = new ReadinessMonitor(replica.readiness(), wasReady, followReadiness);
-        monitor.start();
+    /** Starts the parts that run once the member accepts connections. */
+    void onListening(ReadinessMonitor readiness, AdmissionController admission) {
+        Scheduler.Slot checkSlot = scheduler.newBlockingSlot("the consistency check");
+        state.checkerWork().connect(checkSlot::wake);
+        checkSlot.start(checks);
+        scheduler.newSlot("the readiness check").start(readiness);
+        admission.monitor(EventLoops.connections(), scheduler, state.clock());
+        AutoCompaction.Policy retention = config.compaction();
+        if (retention != null) {
+            scheduler
+                    .newSlot("auto-compaction")
+                    .start(new AutoCompaction(replica, state.clock(), retention));
+        }
     }
 
-    boolean publishAttributes() {
-        return publisher.publish();
-    }
-
+    /** Starts the parts that need a current state. Idempotent. */
     void onCaughtUp() {
-        publisher.start();
-        versionLog.start();
-        scrubber.start();
+        if (caughtUp.getAndSet(true)) {
+            return;
+        }
+        publisherSlot.start(publisher.start());
+        Part versionLog =
+                new ClusterVersionLog(node, state.attributes(), config.maxClusterVersion());
+        versionLog.turn(); // The version precedes "ready" in the log.
+        scheduler.newSlot("logging the cluster version").start(versionLog);
+        if (!config.scrubInterval().isZero()) {
+            scrubber.scheduleNextPass();
+            scheduler.newBlockingSlot("scrubbing the store").start(scrubber);
+        }
+    }
+
+    /** Waits until the member's attributes are published. Returns false if that failed. */
+    boolean publishAttributes() {
+        return publisher.publish().join();
+    }
+
+    LeaseTimer leases() {
+        return leases;
     }
 
     StoreScrubber scrubber() {
         return scrubber;
     }
 
+    /**
+     * Waits for the piece that is being hashed. A file that is being scrubbed needs nothing of the
+     * engine.
+     */
     @Override
     public void close() {
-        if (monitor != null) {
-            monitor.close();
-        }
-        compaction.close();
-        versionLog.close();
-        scrubber.close();
-        checks.close();
-        publisher.close();
+        checks.cancel();
+        scheduler.close();
     }
 }

@@ -113,7 +113,9 @@ public final class MemberServer implements AutoCloseable {
         GrpcTransport transport = PeerTransports.create(config, data, peerEndpoints);
         transport.markAddedAt(data.addedAtIndex());
         io.jangada.node.Config nodeConfig = nodeConfig(config, data, attributes);
-        MemberState state = MemberState.create(config, store, memory, attributes, data.storage());
+        MemberState state =
+                MemberState.create(
+                        config, store, memory, attributes, data.storage(), System::nanoTime);
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), data.bootstrap(), stop);
         StartSummary.log(config, data.storage(), state.quota().ownBytes());

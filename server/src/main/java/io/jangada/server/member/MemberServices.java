@@ -76,14 +76,17 @@ final class MemberServices implements AutoCloseable {
         this.state = state;
         this.replica = replica;
         GrpcTransport transport = raft.transport();
-        housekeeping = new Housekeeping(config, state, replica, raft.node(), stop);
+        housekeeping =
+                new Housekeeping(config, state, replica, raft.node(), stop, this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
+                        housekeeping.leases(),
+                        state.clock(),
                         transport::ask,
                         raft.requestTimeout(),
                         Duration.ofMillis(config.electionMillis()));
-        PeerReports peerReports = new PeerReports(replica, transport::ask, System::nanoTime);
+        PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock()::now);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         services = services(config, raft);
         DurationHistogram walWriteLatency = measureWalWrites(raft.node());
@@ -106,7 +109,10 @@ final class MemberServices implements AutoCloseable {
             stopBackgroundWork();
             throw refused;
         }
-        housekeeping.start(() -> ready, this::followReadiness);
+        housekeeping.onListening(
+                new ReadinessMonitor(
+                        replica.readiness(), () -> ready && !stopping, this::followReadiness),
+                admission);
     }
 
     private Services services(ServerConfig config, RaftSide raft) {

@@ -4,6 +4,7 @@ import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
+import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
@@ -26,7 +27,6 @@ import io.jangada.server.memory.MemoryAccount;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiPredicate;
 
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
@@ -42,15 +42,31 @@ record MemberState(
         StoreEventLog events,
         Timeline timeline,
         ConsistencyChecker checker,
-        Semaphore checkerWork,
+        Signal checkerWork,
+        Signal applied,
+        Clock clock,
         long clusterId) {
+
+    /** An event of the state machine, whose listener can exist only once the node runs. */
+    static final class Signal {
+        private volatile Runnable listener = () -> {};
+
+        void connect(Runnable next) {
+            listener = next;
+        }
+
+        private void fire() {
+            listener.run();
+        }
+    }
 
     static MemberState create(
             ServerConfig config,
             StoreDirectory store,
             MemoryAccount memory,
             MemberAttributes attributes,
-            Opening.Recovered storage) {
+            Opening.Recovered storage,
+            Clock clock) {
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
         WatchDispatcher watches =
@@ -78,8 +94,9 @@ record MemberState(
         CorruptAlarmFile alarmFile = new CorruptAlarmFile(config.dataDir());
         ConsistencyChecker checker =
                 new ConsistencyChecker(
-                        self, config.consistencyChecks(), alarmFile.read(), System.nanoTime());
-        Semaphore checkerWork = new Semaphore(0);
+                        self, config.consistencyChecks(), alarmFile.read(), clock.now());
+        Signal checkerWork = new Signal();
+        Signal applied = new Signal();
         ServerStateMachine machine =
                 new ServerStateMachine(
                         database,
@@ -87,10 +104,11 @@ record MemberState(
                         tokens,
                         counters,
                         checker,
-                        checkerWork::release,
+                        checkerWork::fire,
                         () -> {
                             MemberHeap.growIfStoreIsLarge(database.store());
                             watches.onBatchApplied();
+                            applied.fire();
                         },
                         events);
         machine.beforeRestoreIntoMemory(
@@ -112,6 +130,8 @@ record MemberState(
                 timeline,
                 checker,
                 checkerWork,
+                applied,
+                clock,
                 storage.identity().clusterId());
     }
 
@@ -134,7 +154,8 @@ record MemberState(
                         config.requestBytesMax(),
                         config.readMode(),
                         config.maxClusterVersion(),
-                        Duration.ofMillis(config.electionMillis())),
+                        Duration.ofMillis(config.electionMillis()),
+                        clock),
                 new TimeoutClassifier(() -> node.members().voters(), connected),
                 counters,
                 checker,

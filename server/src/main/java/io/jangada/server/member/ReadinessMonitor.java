@@ -1,16 +1,19 @@
 package io.jangada.server.member;
 
+import io.jangada.node.Part;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.server.etcd.state.ServerReadiness;
 
 import java.lang.System.Logger.Level;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Polls a member's readiness on a thread of its own, and logs when it is lost and regained. */
-final class ReadinessMonitor implements AutoCloseable {
+/**
+ * Polls a member's readiness (which also changes as time passes), and logs when it is lost and
+ * regained.
+ */
+final class ReadinessMonitor implements Part {
     private static final System.Logger LOG = System.getLogger(ReadinessMonitor.class.getName());
     private static final long READY_POLL_MILLIS = 250;
     private static final long NOT_READY_POLL_MILLIS = 50;
@@ -18,7 +21,7 @@ final class ReadinessMonitor implements AutoCloseable {
     private final ServerReadiness readiness;
     private final BooleanSupplier wasReady;
     private final Runnable afterPoll;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private boolean ready;
     private Cause logged = Cause.NONE;
 
     /**
@@ -30,23 +33,20 @@ final class ReadinessMonitor implements AutoCloseable {
         this.afterPoll = afterPoll;
     }
 
-    void start() {
-        Thread.ofPlatform().daemon().name("jangada-readiness").start(this::poll);
+    @Override
+    public boolean turn() {
+        Readiness state = readiness.observe();
+        ready = state.isReady();
+        afterPoll.run();
+        log(state);
+        return false;
     }
 
-    private void poll() {
-        try {
-            Readiness state;
-            do {
-                state = readiness.observe();
-                afterPoll.run();
-                log(state);
-            } while (!closed.await(
-                    state.isReady() ? READY_POLL_MILLIS : NOT_READY_POLL_MILLIS,
-                    TimeUnit.MILLISECONDS));
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
+    @Override
+    public long patience(long usual) {
+        return Math.min(
+                usual,
+                TimeUnit.MILLISECONDS.toNanos(ready ? READY_POLL_MILLIS : NOT_READY_POLL_MILLIS));
     }
 
     /** An election and a stop have log lines of their own. */
@@ -63,10 +63,5 @@ final class ReadinessMonitor implements AutoCloseable {
                 state.isReady()
                         ? "this member is ready again"
                         : "this member is not ready: " + state.reason());
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

@@ -71,7 +71,6 @@ class AdmissionControllerTest {
     @AfterEach
     void stop() {
         channel.shutdownNow();
-        admission.close();
         server.close();
     }
 

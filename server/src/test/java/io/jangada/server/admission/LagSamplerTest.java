@@ -4,29 +4,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 final class LagSamplerTest {
+    private long now;
+    private int samples;
+    private int wakes;
+    private final LagSampler sampler =
+            new LagSampler(
+                    List.of(), () -> now, Duration.ofNanos(10), () -> wakes++, _ -> ++samples < 3);
+
     @Test
-    void samplesAfterACallAndThenOnlyWhileTheListenerAsks() throws InterruptedException {
-        Semaphore samples = new Semaphore(0);
-        AtomicInteger count = new AtomicInteger();
-        try (LagSampler sampler =
-                new LagSampler(
-                        List.of(),
-                        1,
-                        _ -> {
-                            samples.release();
-                            return count.incrementAndGet() < 3;
-                        })) {
-            sampler.markBusy();
-            assertThat(samples.tryAcquire(3, 1, TimeUnit.MINUTES)).isTrue();
-            assertThat(samples.tryAcquire(50, TimeUnit.MILLISECONDS)).isFalse();
-            sampler.markBusy();
-            assertThat(samples.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+    void samplesAfterACallAndThenOnlyWhileTheListenerAsks() {
+        sampler.markBusy();
+        sampler.markBusy();
+        assertThat(wakes).isOne();
+        runUntil(25);
+        assertThat(samples).isEqualTo(2);
+        runUntil(1000);
+        assertThat(samples).isEqualTo(3);
+        assertThat(sampler.patience(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        sampler.markBusy();
+        runUntil(2000);
+        assertThat(samples).isEqualTo(4);
+    }
+
+    private void runUntil(long end) {
+        while (now < end) {
+            if (!sampler.turn()) {
+                now += sampler.patience(end - now);
+            }
         }
     }
 }

@@ -3,10 +3,10 @@ package io.jangada.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.etcd.kv.AutoCompaction;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.RealEtcd;

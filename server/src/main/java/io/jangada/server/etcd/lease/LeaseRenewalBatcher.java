@@ -1,37 +1,29 @@
 package io.jangada.server.etcd.lease;
 
-import io.jangada.kv.Command;
-import io.jangada.kv.Result;
-import io.jangada.kv.Store;
-import io.jangada.node.Outcome;
+import io.jangada.database.internal.timer.LeaseExpirer;
+import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
+import io.jangada.database.internal.timer.LeaseTimer;
+import io.jangada.node.Clock;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Status;
-import io.jangada.server.etcd.lease.LeaseExpirer.LeaseQuery;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * Batches lease renewals and time-to-live queries and sends them to the leader, which alone tracks
- * lease deadlines. A batch costs one round trip, and is retried while there is no leader. This
- * class owns the lease thread, on which it also runs the {@link LeaseExpirer}.
+ * lease deadlines. A batch costs one round trip, and is retried while there is no leader. Its state
+ * belongs to the thread of the {@link LeaseTimer}.
  */
 public final class LeaseRenewalBatcher implements AutoCloseable {
     /** A result in place of seconds: the query timed out, and its outcome is unknown. */
@@ -39,7 +31,6 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(LeaseRenewalBatcher.class.getName());
 
-    private static final long TICK_MILLIS = 500;
     private static final long RETRY_NANOS = 50_000_000;
 
     /**
@@ -47,9 +38,6 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
      * trip.
      */
     private static final long BATCH_INTERVAL_NANOS = 10_000_000;
-
-    /** How long the response to a renewal waits for the leader's state machine. */
-    private static final long GRACE_NANOS = 200_000_000;
 
     /** How long a batch without a response holds back the next one. */
     private static final long OVERLAP_NANOS = 100_000_000;
@@ -73,19 +61,15 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     private final PeerRpc peerRpc;
     private final long timeoutNanos;
     private final long ttlSecondsMin;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(
-                    1,
-                    Thread.ofPlatform().name("jangada-lease").daemon().factory(),
-                    new ThreadPoolExecutor.AbortPolicy());
-    private final LeaseExpirer expirer;
+    private final LeaseTimer timer;
+    private final Clock clock;
 
     /** For each open keep-alive stream, the action that ends it. */
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
-    // Owned by the lease thread.
+    // Owned by the timer thread.
     private final BatchQueue newQueries = new BatchQueue();
 
     /**
@@ -100,78 +84,23 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
      *     renewed during an election
      */
     public LeaseRenewalBatcher(
-            Replica replica, PeerRpc peerRpc, Duration timeout, Duration electionTimeout) {
+            Replica replica,
+            LeaseTimer timer,
+            Clock clock,
+            PeerRpc peerRpc,
+            Duration timeout,
+            Duration electionTimeout) {
         this.replica = replica;
         this.peerRpc = peerRpc;
         this.timeoutNanos = timeout.toNanos();
         this.ttlSecondsMin = Math.max(1, Math.ceilDiv(electionTimeout.toMillis() * 3 / 2, 1000));
-        SecureRandom random = new SecureRandom();
-        this.expirer =
-                new LeaseExpirer(
-                        new ReplicaHost(),
-                        System::nanoTime,
-                        () -> random.nextLong() | 1,
-                        this::tryExecute);
-        var _ = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** Adapts the replica for the expirer. */
-    private final class ReplicaHost implements LeaseExpirer.LeaseHost {
-        @Override
-        public long leaderTerm() {
-            // Clients may be unable to renew during an alarm, so no lease expires then.
-            return replica.isLeader() && !replica.isCorrupt() ? replica.status().currentTerm() : 0;
-        }
-
-        @Override
-        public Store store() {
-            return replica.store();
-        }
-
-        @Override
-        public void propose(Command command, Consumer<Outcome<Result>> callback) {
-            replica.propose(command, callback);
-        }
-
-        @Override
-        public void confirmLeadership(Consumer<Boolean> callback) {
-            replica.confirmLeadership(callback);
-        }
-
-        @Override
-        public void confirmLeadershipWithoutApply(Consumer<Boolean> callback) {
-            replica.confirmLeadershipWithoutApply(callback);
-        }
-
-        @Override
-        public void afterGrace(Runnable work) {
-            schedule(GRACE_NANOS, work);
-        }
-
-        @Override
-        public long applyingAfter() {
-            Status status = replica.status();
-            return status.lastApplied() < status.commitIndex()
-                    ? status.lastApplied()
-                    : LeaseExpirer.IDLE;
-        }
+        this.timer = timer;
+        this.clock = clock;
     }
 
     /** Returns the shortest TTL that is granted. */
     long ttlSecondsMin() {
         return ttlSecondsMin;
-    }
-
-    private void tick() {
-        try {
-            expirer.tick();
-        } catch (RuntimeException | Error fault) {
-            // An uncaught exception would cancel the periodic task, and no lease would expire
-            // again.
-            String advice =
-                    fault instanceof OutOfMemoryError ? "; " + MemoryBudget.current().advice() : "";
-            LOG.log(System.Logger.Level.ERROR, "lease expiry check failed" + advice, fault);
-        }
     }
 
     /**
@@ -189,37 +118,21 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     }
 
     private void submit(LeaseQuery query, LongConsumer callback) {
-        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        long deadlineNanos = clock.now() + timeoutNanos;
         boolean accepted =
-                tryExecute(() -> {
-                    if (!closed) {
-                        newQueries.waiting.add(new PendingQuery(query, deadlineNanos, callback));
-                        newQueries.sendNextBatch();
-                    } else {
-                        callback.accept(UNKNOWN);
-                    }
-                });
+                timer.schedule(
+                        0,
+                        () -> {
+                            if (!closed) {
+                                newQueries.waiting.add(
+                                        new PendingQuery(query, deadlineNanos, callback));
+                                newQueries.sendNextBatch();
+                            } else {
+                                callback.accept(UNKNOWN);
+                            }
+                        });
         if (!accepted) {
             callback.accept(UNKNOWN);
-        }
-    }
-
-    /** Runs {@code work} on the lease thread. Returns false if this batcher is closed. */
-    private boolean tryExecute(Runnable work) {
-        try {
-            thread.execute(work);
-            return true;
-        } catch (RejectedExecutionException stopped) {
-            return false;
-        }
-    }
-
-    /** Runs {@code work} on the lease thread after {@code nanos}, unless this batcher is closed. */
-    private void schedule(long nanos, Runnable work) {
-        try {
-            var _ = thread.schedule(work, nanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException stopped) {
-            // close() has completed all pending queries.
         }
     }
 
@@ -228,9 +141,9 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     }
 
     /** The queries that go to the leader together. */
-    private static final class LeaderBatch {
+    private final class LeaderBatch {
         private final List<PendingQuery> queries;
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = clock.now();
 
         private LeaderBatch(List<PendingQuery> queries) {
             this.queries = queries;
@@ -258,18 +171,18 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             LeaderBatch batch = new LeaderBatch(List.copyOf(all.subList(0, count)));
             latest = batch;
             inFlight.add(batch);
-            schedule(OVERLAP_NANOS, () -> release(batch));
+            timer.schedule(OVERLAP_NANOS, () -> release(batch));
             try {
                 sendToLeader(
                         batch.queries.stream().map(PendingQuery::query).toList(),
-                        results -> tryExecute(() -> onResults(batch, results)));
+                        results -> timer.schedule(0, () -> onResults(batch, results)));
             } catch (RuntimeException | Error fault) {
                 // The batch must complete, or its queries would never be retried.
                 LOG.log(
                         System.Logger.Level.ERROR,
                         "sending lease renewals to the leader failed; retrying",
                         fault);
-                tryExecute(() -> onResults(batch, null));
+                timer.schedule(0, () -> onResults(batch, null));
             }
         }
 
@@ -284,7 +197,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             if (!inFlight.remove(batch)) {
                 return;
             }
-            long now = System.nanoTime();
+            long now = clock.now();
             BatchQueue retryQueue = results == null ? this : retriedQueries;
             int before = retryQueue.waiting.size();
             for (int i = 0; i < batch.queries.size(); i++) {
@@ -299,13 +212,13 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             }
             boolean retries = retryQueue.waiting.size() > before;
             if (retries && retryQueue != this) {
-                schedule(RETRY_NANOS, retryQueue::sendNextBatch);
+                timer.schedule(RETRY_NANOS, retryQueue::sendNextBatch);
             }
             long pauseNanos =
                     retries && retryQueue == this
                             ? RETRY_NANOS
                             : BATCH_INTERVAL_NANOS - (now - batch.startNanos);
-            schedule(pauseNanos, () -> release(batch));
+            timer.schedule(pauseNanos, () -> release(batch));
         }
 
         private void abandon() {
@@ -336,7 +249,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     }
 
     private void queryLocally(List<LeaseQuery> queries, Consumer<long @Nullable []> callback) {
-        expirer.query(
+        timer.query(
                 queries,
                 results -> {
                     for (int i = 0; results != null && i < results.length; i++) {
@@ -356,12 +269,16 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
         List<LeaseQuery> queries = decodeQueries(request);
         boolean accepted =
-                tryExecute(() ->
-                        queryLocally(
-                                queries,
-                                results ->
-                                        callback.accept(
-                                                results == null ? null : encodeResults(results))));
+                timer.schedule(
+                        0,
+                        () ->
+                                queryLocally(
+                                        queries,
+                                        results ->
+                                                callback.accept(
+                                                        results == null
+                                                                ? null
+                                                                : encodeResults(results))));
         if (!accepted) {
             callback.accept(null);
         }
@@ -419,18 +336,16 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         streams.remove(end);
     }
 
-    /**
-     * Stops expiring leases and fails all pending queries and streams, so that clients move to
-     * other members.
-     */
+    /** Fails all pending queries and streams, so that clients move to other members. */
     @Override
     public void close() {
         closed = true;
         streams.forEach(Runnable::run);
-        tryExecute(() -> {
-            newQueries.abandon();
-            retriedQueries.abandon();
-        });
-        thread.shutdown();
+        timer.schedule(
+                0,
+                () -> {
+                    newQueries.abandon();
+                    retriedQueries.abandon();
+                });
     }
 }

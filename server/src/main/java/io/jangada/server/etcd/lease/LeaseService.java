@@ -12,6 +12,7 @@ import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.LeaseRevokeResponse;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.jangada.database.internal.timer.LeaseExpirer;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.state;
 import io.jangada.database.Commands;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
+import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
@@ -14,6 +15,7 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.ChangeOutcome;
+import io.jangada.node.Clock;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.ImageOutcome;
@@ -34,7 +36,6 @@ import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ import java.util.function.Supplier;
  * The services' access to the replicated database: this member's store, proposals and linearizable
  * reads. Thread-safe. Callbacks run on the node's threads, so they must be short.
  */
-public final class Replica {
+public final class Replica implements TimerHost {
     /** The largest command at cluster version 1, where the node cannot split one over entries. */
     public static final int UNSPLIT_COMMAND_BYTES_MAX = 4_000_000;
 
@@ -86,7 +87,8 @@ public final class Replica {
             int commandBytesMax,
             ReadMode reads,
             int maxClusterVersion,
-            Duration electionTimeout) {}
+            Duration electionTimeout,
+            Clock clock) {}
 
     /**
      * @param store supplies the current store, which is replaced when the node restores a snapshot
@@ -118,7 +120,8 @@ public final class Replica {
                         checker::trust,
                         counters.snapshotLoad(),
                         () -> timeoutClassifier.isConnectedToQuorum(self, System.nanoTime()),
-                        settings.electionTimeout());
+                        settings.electionTimeout(),
+                        settings.clock());
     }
 
     /** Proposes a command without a caller; see {@link #propose(Caller, Command, Consumer)}. */
@@ -130,6 +133,7 @@ public final class Replica {
      * Proposes {@code command}. {@code callback} receives the outcome of applying it on this
      * member.
      */
+    @Override
     public void propose(Caller caller, Command command, Consumer<Outcome<Result>> callback) {
         proposeEncoded(encode(caller, command), callback);
     }
@@ -226,6 +230,7 @@ public final class Replica {
     }
 
     /** The member serves clients only while this is {@link StoreTrust#TRUSTED}. */
+    @Override
     public StoreTrust trust() {
         return checker.trust();
     }
@@ -238,13 +243,6 @@ public final class Replica {
     /** See {@link ConsistencyChecker#alarms}. */
     public SortedSet<ServerId> corruptMembers() {
         return checker.alarms();
-    }
-
-    /**
-     * Whether this member leads and trusts its store, so that it may propose what follows from it.
-     */
-    public boolean isTrustedLeader() {
-        return isLeader() && trust() == StoreTrust.TRUSTED;
     }
 
     /**
@@ -281,6 +279,7 @@ public final class Replica {
         return counters;
     }
 
+    @Override
     public Store store() {
         return store.get();
     }
@@ -312,6 +311,7 @@ public final class Replica {
         return settings.maxClusterVersion();
     }
 
+    @Override
     public Status status() {
         return node.status();
     }
@@ -339,13 +339,7 @@ public final class Replica {
         return node.status().leader();
     }
 
-    public boolean isLeader() {
-        return node.status().role() == Standing.LEADER;
-    }
-
-    /**
-     * Calls {@code callback} with whether this member was the leader at some time after this call.
-     */
+    @Override
     public void confirmLeadership(Consumer<Boolean> callback) {
         CompletableFuture<?> _ =
                 node.read(ReadMode.READ_INDEX)
@@ -354,9 +348,7 @@ public final class Replica {
                                         outcome instanceof ReadOutcome.Ready && isLeader()));
     }
 
-    /**
-     * Like {@link #confirmLeadership}, but does not wait until the committed entries are applied.
-     */
+    @Override
     public void confirmLeadershipWithoutApply(Consumer<Boolean> callback) {
         CompletableFuture<?> _ = node.confirmLeadership().thenAccept(callback);
     }

@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.consistency.StoreTrust;
+import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
@@ -25,6 +26,7 @@ public final class ServerReadiness {
     private final SnapshotLoadProgress load;
     private final BooleanSupplier connectedToQuorum;
     private final long graceNanos;
+    private final Clock clock;
     private volatile Observation last;
 
     public ServerReadiness(
@@ -32,13 +34,15 @@ public final class ServerReadiness {
             Supplier<StoreTrust> trust,
             SnapshotLoadProgress load,
             BooleanSupplier connectedToQuorum,
-            Duration electionTimeout) {
+            Duration electionTimeout,
+            Clock clock) {
+        this.clock = clock;
         this.node = node;
         this.trust = trust;
         this.load = load;
         this.connectedToQuorum = connectedToQuorum;
         this.graceNanos = GRACE_ELECTION_TIMEOUTS * electionTimeout.toNanos();
-        long now = System.nanoTime();
+        long now = clock.now();
         this.last = new Observation(Cause.NONE, now, true, now);
     }
 
@@ -91,7 +95,7 @@ public final class ServerReadiness {
         Readiness state = current();
         boolean hasLeader = node.status().leader() != null;
         Observation before = last;
-        long now = System.nanoTime();
+        long now = clock.now();
         last =
                 new Observation(
                         state.cause(),
@@ -114,8 +118,7 @@ public final class ServerReadiness {
                 cause == Cause.NO_LEADER
                         || cause == Cause.CATCHING_UP
                         || (cause == Cause.UNVERIFIED && trust.get() == StoreTrust.UNCHECKED);
-        return passes
-                && (cause != seen.cause() || System.nanoTime() - seen.causeNanos() < graceNanos);
+        return passes && (cause != seen.cause() || clock.now() - seen.causeNanos() < graceNanos);
     }
 
     /**
@@ -125,7 +128,7 @@ public final class ServerReadiness {
     public boolean isQuorumLost() {
         Observation seen = last;
         return node.readiness().cause() == Cause.NO_LEADER
-                && ((!seen.hasLeader() && System.nanoTime() - seen.leaderNanos() >= graceNanos)
+                && ((!seen.hasLeader() && clock.now() - seen.leaderNanos() >= graceNanos)
                         || (node.hasCaughtUp() && !connectedToQuorum.getAsBoolean()));
     }
 

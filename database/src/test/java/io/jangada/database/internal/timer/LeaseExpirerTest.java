@@ -1,7 +1,9 @@
-package io.jangada.server.etcd.lease;
+package io.jangada.database.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.database.consistency.StoreTrust;
+import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
 import io.jangada.kv.Command;
 import io.jangada.kv.Key;
 import io.jangada.kv.Lease;
@@ -13,9 +15,12 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
+import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
-import io.jangada.server.etcd.lease.LeaseExpirer.LeaseQuery;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -42,10 +47,15 @@ class LeaseExpirerTest {
     private long lastOwnerToken;
 
     /** A member whose proposals and confirmations the test can hold back. */
-    private final class FakeMember implements LeaseExpirer.LeaseHost {
+    private final class FakeMember implements TimerHost {
+        private final ArrayDeque<Runnable> graceTasks = new ArrayDeque<>();
         private final LeaseExpirer expirer =
                 new LeaseExpirer(
-                        this, () -> seconds * 1_000_000_000, () -> ++lastOwnerToken, Runnable::run);
+                        this,
+                        () -> seconds * 1_000_000_000,
+                        () -> ++lastOwnerToken,
+                        Runnable::run,
+                        graceTasks::add);
         private final ArrayDeque<Runnable> held = new ArrayDeque<>();
         private long term;
         private boolean holdsProposals;
@@ -54,13 +64,17 @@ class LeaseExpirerTest {
         /** Whether the state machine is stuck, so that {@link #confirmLeadership} waits. */
         private boolean stalled;
 
-        private final ArrayDeque<Runnable> graceTasks = new ArrayDeque<>();
-
         private boolean hasQuorum = true;
 
         @Override
-        public long leaderTerm() {
-            return term;
+        public Status status() {
+            Standing role = term == 0 ? Standing.FOLLOWER : Standing.LEADER;
+            return new Status(new ServerId(1), role, term, null, 1, 0, 6, 6, 6, stalled ? 5 : 6);
+        }
+
+        @Override
+        public StoreTrust trust() {
+            return StoreTrust.TRUSTED;
         }
 
         @Override
@@ -69,7 +83,7 @@ class LeaseExpirerTest {
         }
 
         @Override
-        public void propose(Command command, Consumer<Outcome<Result>> callback) {
+        public void propose(Caller caller, Command command, Consumer<Outcome<Result>> callback) {
             Runnable applied = () -> callback.accept(new Outcome.Applied<>(0, apply(command)));
             if (rejectsProposals) {
                 callback.accept(new Outcome.Refused<>(Reason.BUSY));
@@ -92,16 +106,6 @@ class LeaseExpirerTest {
         @Override
         public void confirmLeadershipWithoutApply(Consumer<Boolean> callback) {
             callback.accept(term != 0 && hasQuorum);
-        }
-
-        @Override
-        public void afterGrace(Runnable work) {
-            graceTasks.add(work);
-        }
-
-        @Override
-        public long applyingAfter() {
-            return stalled ? 5 : LeaseExpirer.IDLE;
         }
 
         void stall() {
@@ -127,7 +131,7 @@ class LeaseExpirerTest {
         /** Becomes the leader and takes over the leases, which a query triggers. */
         void becomeLeader(long newTerm) {
             term = newTerm;
-            expirer.query(List.of(), _ -> {});
+            expirer.query(List.of(), ignored -> {});
             expirer.tick();
         }
 
@@ -437,7 +441,7 @@ class LeaseExpirerTest {
         grantAndStall(3);
         for (long now = 1_002; now < 1_020; now += 2) {
             one.tickUntil(now);
-            one.expirer.query(List.of(new LeaseQuery(true, 7)), _ -> {});
+            one.expirer.query(List.of(new LeaseQuery(true, 7)), ignored -> {});
         }
         one.release();
         assertThat(exists(7)).isTrue();

@@ -1,4 +1,4 @@
-package io.jangada.server.etcd.lease;
+package io.jangada.database.internal.timer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;

@@ -1,4 +1,4 @@
-package io.jangada.server.etcd.lease;
+package io.jangada.database.internal.timer;
 
 import io.jangada.kv.Lease;
 
@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /**
  * The leader's leases in one array, ordered by id like the store's, so that one pass compares the
- * two. A hash map would take almost as much heap as the leases. Owned by the lease thread.
+ * two. A hash map would take almost as much heap as the leases. Owned by the timer thread.
  */
 final class TrackedLeases {
     private final List<TrackedLease> byId = new ArrayList<>();

@@ -1,11 +1,11 @@
-package io.jangada.server.etcd.lease;
+package io.jangada.database.internal.timer;
 
 import io.jangada.kv.Lease;
 
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the leader knows about one grant of a lease. Owned by the lease thread. {@code StateCosts}
+ * What the leader knows about one grant of a lease. Owned by the timer thread. {@code StateCosts}
  * counts on its size of 56 bytes.
  */
 final class TrackedLease {

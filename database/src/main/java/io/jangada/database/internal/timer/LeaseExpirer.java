@@ -1,5 +1,6 @@
-package io.jangada.server.etcd.lease;
+package io.jangada.database.internal.timer;
 
+import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Command;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseCheckpoint;
@@ -8,15 +9,19 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
+import io.jangada.kv.auth.Caller;
+import io.jangada.node.Clock;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +32,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Tracks lease deadlines while this member is the leader, and revokes expired leases. Owned by the
- * lease thread.
+ * timer thread.
  *
  * <p>No lease expires early. A new leader gives each lease the remaining time of its last
  * checkpoint in the log, which is never less than the true remaining time. Checkpoints are
@@ -38,18 +43,18 @@ import java.util.function.ToLongFunction;
  * <p>A slow state machine expires no lease. A renewal extends its lease on arrival, and its
  * response waits for the state machine only for a short grace period.
  */
-final class LeaseExpirer {
+public final class LeaseExpirer {
     /** A result in place of seconds: the lease does not exist. */
-    static final long GONE = -1;
+    public static final long GONE = -1;
 
     /**
      * A result in place of seconds: retry, because the result depends on a command that is not
      * applied yet, such as a revocation.
      */
-    static final long RETRY = -2;
+    public static final long RETRY = -2;
 
     /** The state machine has applied everything that is committed. */
-    static final long IDLE = -1;
+    private static final long IDLE = -1;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -64,40 +69,8 @@ final class LeaseExpirer {
     private static final long CHECKPOINT_STEP_SECONDS_MIN = 10;
     private static final int CHECKPOINTS_PER_TTL = 10;
 
-    /** The member, as far as the expirer needs it. */
-    interface LeaseHost {
-        /** Returns the current term if this member is the leader, and otherwise 0. */
-        long leaderTerm();
-
-        Store store();
-
-        /** Proposes a command. {@code callback} may be called on any thread. */
-        void propose(Command command, Consumer<Outcome<Result>> callback);
-
-        /**
-         * Confirms with a quorum that this member is still the leader, and waits until the
-         * committed commands are applied. {@code callback} may be called on any thread.
-         */
-        void confirmLeadership(Consumer<Boolean> callback);
-
-        /**
-         * Like {@link #confirmLeadership}, but the store may still lack committed commands
-         * afterwards.
-         */
-        void confirmLeadershipWithoutApply(Consumer<Boolean> callback);
-
-        /** Runs {@code work} on the lease thread after the grace period. */
-        void afterGrace(Runnable work);
-
-        /**
-         * Returns the applied index if committed entries are waiting to be applied, and otherwise
-         * {@link #IDLE}.
-         */
-        long applyingAfter();
-    }
-
     /** A request to renew a lease, or to read its remaining time. */
-    record LeaseQuery(boolean renew, long id) {}
+    public record LeaseQuery(boolean renew, long id) {}
 
     /** The outcome of a proposal by the expirer. */
     private enum ProposalStatus {
@@ -108,10 +81,11 @@ final class LeaseExpirer {
         UNKNOWN
     }
 
-    private final LeaseHost host;
-    private final LongSupplier clock;
+    private final TimerHost host;
+    private final Clock clock;
     private final LongSupplier ids;
     private final Executor thread;
+    private final Executor afterGrace;
     private final TrackedLeases leases = new TrackedLeases();
 
     private long term;
@@ -126,19 +100,21 @@ final class LeaseExpirer {
     private long grants;
     private int revocationsInFlight;
 
-    /** The value of {@link LeaseHost#applyingAfter} when the held leases were first seen. */
+    /** The value of {@link #applyingAfter} when the held leases were first seen. */
     private long heldAfter = IDLE;
 
     /**
-     * @param clock a monotonic clock in nanoseconds
      * @param ids supplies unique non-zero fencing tokens
      * @param thread the thread on which all methods are called
+     * @param afterGrace runs work on that thread after the grace period
      */
-    LeaseExpirer(LeaseHost host, LongSupplier clock, LongSupplier ids, Executor thread) {
+    LeaseExpirer(
+            TimerHost host, Clock clock, LongSupplier ids, Executor thread, Executor afterGrace) {
         this.host = host;
         this.clock = clock;
         this.ids = ids;
         this.thread = thread;
+        this.afterGrace = afterGrace;
     }
 
     /** Expires and checkpoints leases. Call it a few times per second. */
@@ -162,12 +138,34 @@ final class LeaseExpirer {
      * changed.
      */
     private boolean checkOwnership() {
-        long now = host.leaderTerm();
+        long now = leaderTerm();
         if (now != term) {
             reset();
             term = now;
         }
         return ownsLeases;
+    }
+
+    /** Returns the current term if this member may expire leases, and otherwise 0. */
+    private long leaderTerm() {
+        // Clients may be unable to renew during an alarm, so no lease expires then.
+        StoreTrust trust = host.trust();
+        boolean hasAlarm = trust != StoreTrust.TRUSTED && trust != StoreTrust.UNCHECKED;
+        Status status = host.status();
+        return status.role() == Standing.LEADER && !hasAlarm ? status.currentTerm() : 0;
+    }
+
+    /**
+     * Returns the applied index if committed entries wait to be applied, and otherwise {@link
+     * #IDLE}.
+     */
+    private long applyingAfter() {
+        Status status = host.status();
+        return status.lastApplied() < status.commitIndex() ? status.lastApplied() : IDLE;
+    }
+
+    boolean tracksLeases() {
+        return leases.size() > 0;
     }
 
     private void reset() {
@@ -185,6 +183,7 @@ final class LeaseExpirer {
         long token = ids.getAsLong();
         ownerToken = token;
         host.propose(
+                Caller.ANONYMOUS,
                 new LeaseKeeper(token),
                 outcome ->
                         thread.execute(() -> {
@@ -204,7 +203,7 @@ final class LeaseExpirer {
         }
         store = now;
         grants = granted;
-        long nowNanos = clock.getAsLong();
+        long nowNanos = clock.now();
         boolean isHeld = observeApplying();
         leases.sync(now.leases(), lease -> new TrackedLease(lease, nowNanos, isHeld), this::drop);
     }
@@ -214,7 +213,7 @@ final class LeaseExpirer {
      * batch.
      */
     private boolean observeApplying() {
-        long applyingAfter = host.applyingAfter();
+        long applyingAfter = applyingAfter();
         if (applyingAfter != heldAfter && heldAfter != IDLE) {
             for (int i = 0; i < leases.size(); i++) {
                 leases.get(i).held = false;
@@ -229,7 +228,7 @@ final class LeaseExpirer {
      * response. The client cannot renew until then, so the lease's time does not run.
      */
     private void holdUnacknowledged() {
-        long now = clock.getAsLong();
+        long now = clock.now();
         if (!observeApplying()) {
             return;
         }
@@ -249,7 +248,7 @@ final class LeaseExpirer {
     }
 
     private void revokeExpired() {
-        long now = clock.getAsLong();
+        long now = clock.now();
         for (int i = 0; i < leases.size(); i++) {
             TrackedLease each = leases.get(i);
             boolean due =
@@ -286,7 +285,7 @@ final class LeaseExpirer {
 
     /** Checkpoints the leases whose remaining time is far below the one in the log. */
     private void checkpointRemainingTimes() {
-        long now = clock.getAsLong();
+        long now = clock.now();
         Map<TrackedLease, Runnable> undoActions = new LinkedHashMap<>();
         for (int i = 0; i < leases.size(); i++) {
             TrackedLease each = leases.get(i);
@@ -320,10 +319,11 @@ final class LeaseExpirer {
                         .toList());
     }
 
-    /** Proposes a command as the lease owner. {@code callback} is called on the lease thread. */
+    /** Proposes a command as the lease owner. {@code callback} is called on the timer thread. */
     private void propose(Command command, Consumer<ProposalStatus> callback) {
         long token = ownerToken;
         host.propose(
+                Caller.ANONYMOUS,
                 command,
                 outcome ->
                         thread.execute(() -> {
@@ -339,7 +339,7 @@ final class LeaseExpirer {
 
     private static ProposalStatus statusOf(Outcome<Result> outcome) {
         return switch (outcome) {
-            case Outcome.Applied<Result> _ -> ProposalStatus.APPLIED;
+            case Outcome.Applied<Result> ignored -> ProposalStatus.APPLIED;
             case Outcome.Refused<Result>(Reason reason) ->
                     switch (reason) {
                         case BUSY, BEHIND, NO_LEADER, NO_SPACE, TOO_LARGE -> ProposalStatus.REFUSED;
@@ -350,13 +350,13 @@ final class LeaseExpirer {
 
     /** Returns whether another member has taken over the leases in the meantime. */
     private static boolean isFenced(Outcome<Result> outcome) {
-        return outcome instanceof Outcome.Applied<Result>(long _, Result result)
+        return outcome instanceof Outcome.Applied<Result>(long ignored, Result result)
                 && result == Refusal.NOT_KEEPER;
     }
 
     /**
      * Handles a batch of queries. Each result is the lease's remaining seconds, {@link #GONE} or
-     * {@link #RETRY}. {@code callback} is called on the lease thread. It receives null if this
+     * {@link #RETRY}. {@code callback} is called on the timer thread. It receives null if this
      * member does not own the leases or loses them in the meantime; the outcome of the queries is
      * then unknown.
      */
@@ -369,7 +369,7 @@ final class LeaseExpirer {
         syncWithStore();
         // Renew before confirming leadership: a deposed leader's deadlines have no effect, and a
         // later deadline is always safe.
-        long now = clock.getAsLong();
+        long now = clock.now();
         for (LeaseQuery query : queries) {
             TrackedLease lease = find(query.id());
             if (query.renew() && lease != null && lease.isAlive(now)) {
@@ -411,7 +411,7 @@ final class LeaseExpirer {
         }
 
         private void begin() {
-            host.afterGrace(() -> {
+            afterGrace.execute(() -> {
                 if (!done && hasLiveLease()) {
                     skipApply();
                 }
@@ -421,7 +421,7 @@ final class LeaseExpirer {
 
         /** Only a live lease can have a result before the state machine has caught up. */
         private boolean hasLiveLease() {
-            long now = clock.getAsLong();
+            long now = clock.now();
             return queries.stream()
                     .map(query -> find(query.id()))
                     .anyMatch(lease -> lease != null && lease.isAlive(now));
@@ -471,7 +471,7 @@ final class LeaseExpirer {
          */
         private void evaluate(long unknown) {
             syncWithStore();
-            long now = clock.getAsLong();
+            long now = clock.now();
             long[] seconds = new long[queries.size()];
             results = seconds;
             for (int i = 0; i < seconds.length; i++) {
@@ -496,7 +496,7 @@ final class LeaseExpirer {
                 return;
             }
             checkpointFullTtl(
-                    new HashSet<>(belowFullTtl.values()),
+                    new LinkedHashSet<>(belowFullTtl.values()),
                     status -> {
                         switch (status) {
                             case APPLIED -> finish(seconds);
@@ -513,7 +513,7 @@ final class LeaseExpirer {
                 return;
             }
             long elapsedSeconds =
-                    (clock.getAsLong() - receivedNanos + NANOS_PER_SECOND - 1) / NANOS_PER_SECOND;
+                    (clock.now() - receivedNanos + NANOS_PER_SECOND - 1) / NANOS_PER_SECOND;
             belowFullTtl.forEach((i, lease) ->
                     seconds[i] =
                             lease.checkpointSeconds > elapsedSeconds

@@ -1,4 +1,4 @@
-package io.jangada.server.etcd.kv;
+package io.jangada.database.internal.timer;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,7 +25,7 @@ final class RetentionTracker {
     /** Returns how often to call {@link #nextCompactRevision}. */
     Duration checkInterval() {
         return switch (policy) {
-            case AutoCompaction.Revisions _ -> REVISION_MODE_INTERVAL;
+            case AutoCompaction.Revisions ignored -> REVISION_MODE_INTERVAL;
             case AutoCompaction.Time(Duration period) ->
                     (period.compareTo(PERIOD_FOR_CHECKS_MAX) < 0 ? period : PERIOD_FOR_CHECKS_MAX)
                             .dividedBy(CHECKS_PER_PERIOD);

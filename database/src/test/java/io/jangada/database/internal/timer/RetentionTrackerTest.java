@@ -1,4 +1,4 @@
-package io.jangada.server.etcd.kv;
+package io.jangada.database.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,164 @@
+package io.jangada.database.internal.timer;
+
+import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
+import io.jangada.node.Clock;
+import io.jangada.node.NodeListener;
+import io.jangada.node.Part;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The part that runs the {@link LeaseExpirer}, and the tasks that share its state. It ticks only on
+ * a leader that has leases. The thread that calls {@link #turn} is the timer thread.
+ */
+public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
+    private static final long TICK_NANOS = 500_000_000;
+
+    /** How long the response to a renewal waits for the leader's state machine. */
+    private static final long GRACE_NANOS = 200_000_000;
+
+    private static final int TASKS_PER_TURN_MAX = 1000;
+
+    private record Task(long dueNanos, long sequence, Runnable work) implements Comparable<Task> {
+        @Override
+        public int compareTo(Task other) {
+            return Long.signum(
+                    dueNanos == other.dueNanos
+                            ? sequence - other.sequence
+                            : dueNanos - other.dueNanos);
+        }
+    }
+
+    private final TimerHost host;
+    private final Clock clock;
+    private final Runnable wake;
+    private final LeaseExpirer expirer;
+    private final AtomicBoolean ticking = new AtomicBoolean();
+
+    // Guarded by this.
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+    private long nextSequence;
+    private boolean closed;
+
+    /**
+     * The caller adds the timer as a listener of the node, and calls {@link #onApplied}.
+     *
+     * @param random supplies the fencing tokens
+     * @param wake asks for a turn
+     */
+    public LeaseTimer(TimerHost host, Clock clock, LongSupplier random, Runnable wake) {
+        this.host = host;
+        this.clock = clock;
+        this.wake = wake;
+        this.expirer =
+                new LeaseExpirer(
+                        host,
+                        clock,
+                        () -> random.getAsLong() | 1,
+                        work -> schedule(0, work),
+                        work -> schedule(GRACE_NANOS, work));
+    }
+
+    /** Called after each batch of commands, on any thread. */
+    public void onApplied() {
+        startTicking();
+    }
+
+    @Override
+    public void leading(long term) {
+        startTicking();
+    }
+
+    /** The delay lets the response to a grant leave before the lease's time runs. */
+    private void startTicking() {
+        if (!ticking.get() && leadsWithLeases() && ticking.compareAndSet(false, true)) {
+            schedule(TICK_NANOS / 2, this::tick);
+        }
+    }
+
+    private boolean leadsWithLeases() {
+        return host.store().leaseCount() > 0 && host.isLeader();
+    }
+
+    private void tick() {
+        try {
+            expirer.tick();
+        } finally {
+            if (leadsWithLeases() || expirer.tracksLeases()) {
+                schedule(TICK_NANOS, this::tick);
+            } else {
+                ticking.set(false);
+                startTicking(); // A grant may have been applied since the test above.
+            }
+        }
+    }
+
+    /** See {@link LeaseExpirer#query}. Call it on the timer thread. */
+    public void query(List<LeaseQuery> queries, Consumer<long @Nullable []> callback) {
+        expirer.query(queries, callback);
+    }
+
+    /**
+     * Runs {@code work} on the timer thread after a delay. Returns false once closed. Any thread.
+     */
+    public boolean schedule(long delayNanos, Runnable work) {
+        boolean isFirst;
+        synchronized (this) {
+            if (closed) {
+                return false;
+            }
+            Task task = new Task(clock.now() + delayNanos, nextSequence++, work);
+            tasks.add(task);
+            isFirst = tasks.element().sequence == task.sequence;
+        }
+        if (isFirst) {
+            wake.run();
+        }
+        return true;
+    }
+
+    @Override
+    public boolean turn() {
+        int count = 0;
+        while (count < TASKS_PER_TURN_MAX && runDueTask()) {
+            count++;
+        }
+        return count > 0;
+    }
+
+    private boolean runDueTask() {
+        Task task;
+        synchronized (this) {
+            if (patience(Long.MAX_VALUE) > 0) {
+                return false;
+            }
+            task = tasks.remove();
+        }
+        task.work.run();
+        return true;
+    }
+
+    @Override
+    public synchronized long patience(long usual) {
+        return tasks.isEmpty()
+                ? usual
+                : Math.clamp(tasks.element().dueNanos - clock.now(), 0, usual);
+    }
+
+    /** Rejects new tasks, and runs those that are due. Call it on the timer thread. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        while (runDueTask()) {
+            // No task can add another.
+        }
+    }
+}

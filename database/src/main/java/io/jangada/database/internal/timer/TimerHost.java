@@ -1,0 +1,40 @@
+package io.jangada.database.internal.timer;
+
+import io.jangada.database.consistency.StoreTrust;
+import io.jangada.kv.Command;
+import io.jangada.kv.Result;
+import io.jangada.kv.Store;
+import io.jangada.kv.auth.Caller;
+import io.jangada.node.Outcome;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+import java.util.function.Consumer;
+
+/**
+ * The member, as far as the timers need it. No method blocks, and a callback may run on any thread.
+ */
+public interface TimerHost {
+    Status status();
+
+    StoreTrust trust();
+
+    Store store();
+
+    void propose(Caller caller, Command command, Consumer<Outcome<Result>> callback);
+
+    /**
+     * Confirms with a quorum that this member is still the leader, and waits until the committed
+     * commands are applied.
+     */
+    void confirmLeadership(Consumer<Boolean> callback);
+
+    /**
+     * Like {@link #confirmLeadership}, but the store may still lack committed commands afterwards.
+     */
+    void confirmLeadershipWithoutApply(Consumer<Boolean> callback);
+
+    default boolean isLeader() {
+        return status().role() == Standing.LEADER;
+    }
+}
