@@ -1,7 +1,7 @@
 package io.jangada.sim;
 
 import io.jangada.sim.load.ConsistencyCase;
-import io.jangada.sim.load.DatabaseLoad;
+import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.DurableCase;

@@ -1,6 +1,6 @@
 package io.jangada.sim;
 
-import io.jangada.sim.load.DatabaseLoad;
+import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;
 

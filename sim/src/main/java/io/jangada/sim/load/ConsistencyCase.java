@@ -1,5 +1,7 @@
 package io.jangada.sim.load;
 
+import io.jangada.sim.load.consistency.ConsistencyLoad;
+
 import java.util.Locale;
 
 /**

@@ -1,11 +1,13 @@
 package io.jangada.sim.load;
 
+import io.jangada.sim.load.database.DatabaseLoad;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The situations that {@link DatabaseLoad} counts, to show that its checks had work to do. */
-enum DatabaseCase {
+public enum DatabaseCase {
     RANGE_CUT_BY_LIMIT,
     RANGE_AT_OLD_REVISION,
     REVISION_WAS_COMPACTED,
@@ -38,7 +40,7 @@ enum DatabaseCase {
         return label;
     }
 
-    static List<String> labels() {
+    public static List<String> labels() {
         return Stream.of(values()).map(DatabaseCase::label).toList();
     }
 }

@@ -20,12 +20,12 @@ import java.util.function.Predicate;
  * The product's {@link DurableDatabase} in one process. Commands pass through a workload's {@link
  * Checker}, and everything that concerns the disk goes straight to the database.
  */
-final class EngineDatabase implements DurableStateMachine<Result> {
+public final class EngineDatabase implements DurableStateMachine<Result> {
     /** The share of snapshots in the logical format, which a member on the heap would send. */
     private static final double LOGICAL_SNAPSHOTS = 0.3;
 
     /** Applies commands to the database, and checks what it then holds. */
-    interface Checker extends StateMachine<Result> {
+    public interface Checker extends StateMachine<Result> {
         /**
          * Offers the means to run a command while the values of a damaged store are unreadable. It
          * returns false, and runs nothing, while the store is intact.
@@ -63,7 +63,7 @@ final class EngineDatabase implements DurableStateMachine<Result> {
         return database.store();
     }
 
-    Checker checker() {
+    public Checker checker() {
         return checker;
     }
 

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * One host's engine directory, on which each process runs the product's {@link DurableDatabase}.
  * Caches and conversion steps are mostly tiny, because the simulated stores are.
  */
-final class EngineStorage implements MachineStorage<Result> {
+public final class EngineStorage implements MachineStorage<Result> {
     private final Host host;
     private final Choice choice;
     private final Function<DurableDatabase, EngineDatabase.Checker> checkers;
@@ -30,11 +30,11 @@ final class EngineStorage implements MachineStorage<Result> {
     private final MemoryEngineDirectory directory = new MemoryEngineDirectory();
     private EngineDatabase.@Nullable Checker running;
 
-    EngineStorage(Host host, Function<DurableDatabase, EngineDatabase.Checker> checkers) {
+    public EngineStorage(Host host, Function<DurableDatabase, EngineDatabase.Checker> checkers) {
         this(host, checkers, false);
     }
 
-    EngineStorage(
+    public EngineStorage(
             Host host,
             Function<DurableDatabase, EngineDatabase.Checker> checkers,
             boolean discardsOwnState) {

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Passes violations and coverage to the run. Members start before the clients, so it buffers. */
-final class ViolationReporter {
+public final class ViolationReporter {
     private final List<Consumer<Cluster<?>>> buffered = new ArrayList<>();
     private @Nullable Cluster<?> cluster;
 
-    void connect(Cluster<?> started) {
+    public void connect(Cluster<?> started) {
         cluster = started;
         buffered.forEach(this::send);
         buffered.clear();
@@ -28,13 +28,13 @@ final class ViolationReporter {
         }
     }
 
-    void violation(String invariant, String sentence) {
+    public void violation(String invariant, String sentence) {
         // An open span ends with a zero byte, which a terminal does not show.
         send(run -> run.report(invariant, sentence.replace("\0", "\\0")));
     }
 
     /** Reports a violation unless the values are equal. {@code what} is printed only then. */
-    void compare(
+    public void compare(
             String invariant, @Nullable Object actual, @Nullable Object model, Object... what) {
         if (!Objects.equals(actual, model)) {
             StringBuilder sentence = new StringBuilder();
@@ -45,11 +45,11 @@ final class ViolationReporter {
         }
     }
 
-    void count(ConsistencyCase reached) {
+    public void count(ConsistencyCase reached) {
         send(run -> run.count(reached.label()));
     }
 
-    void count(DatabaseCase reached) {
+    public void count(DatabaseCase reached) {
         send(run -> run.count(reached.label()));
     }
 }

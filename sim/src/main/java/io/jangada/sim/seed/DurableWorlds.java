@@ -2,10 +2,10 @@ package io.jangada.sim.seed;
 
 import io.jangada.kv.Result;
 import io.jangada.node.storage.Limits;
-import io.jangada.sim.load.ConsistencyLoad;
-import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.load.SessionLoad;
+import io.jangada.sim.load.consistency.ConsistencyLoad;
+import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.World;
 

@@ -1,8 +1,8 @@
 package io.jangada.sim.seed;
 
 import io.jangada.kv.Result;
-import io.jangada.sim.load.DatabaseLoad;
 import io.jangada.sim.load.SessionLoad;
+import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.DurableCase;
 import io.jangada.sim.world.World;
 
@@ -42,8 +42,8 @@ public enum WorkloadKind {
      */
     REPAIR,
     /**
-     * {@link io.jangada.sim.load.ConsistencyLoad}, during a rolling upgrade if the seed is a
-     * multiple of 3.
+     * {@link io.jangada.sim.load.consistency.ConsistencyLoad}, during a rolling upgrade if the seed
+     * is a multiple of 3.
      */
     CONSISTENCY;
 

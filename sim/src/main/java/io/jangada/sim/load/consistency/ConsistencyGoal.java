@@ -1,8 +1,9 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.load.ConsistencyCase;
 import io.jangada.sim.world.HealingGoal;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,10 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.consistency.CheckResult;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.load.ConsistencyCase;
+import io.jangada.sim.load.ViolationReporter;
 
 /**
  * K3 for one host, across all its processes: the member trusts its store only with a reason. The

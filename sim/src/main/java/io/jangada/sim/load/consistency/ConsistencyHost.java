@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
@@ -14,6 +14,9 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.ConsistencyCase;
+import io.jangada.sim.load.SimThread;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.HostProcess;
 
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,7 @@ final class ConsistencyHost implements CheckHost {
     private final DurableDatabase database;
     private final VerdictCheck verdictCheck;
     private final ConsistencyChecker checker;
-    private final CheckerThread thread;
+    private final SimThread thread;
 
     /** The checks since whose snapshot the store has been pinned without a break. */
     private final TreeSet<Long> pinnedChecks = new TreeSet<>();
@@ -81,7 +84,7 @@ final class ConsistencyHost implements CheckHost {
         this.checker =
                 new ConsistencyChecker(
                         process.id(), policy, persistent.savedAlarm, process.clockNanos());
-        this.thread = new CheckerThread(process, checker, this, choice, this::checkTrust);
+        this.thread = new SimThread(process, checker, this, choice, this::checkTrust);
         alarmCheck.onStarted(policy.atStart());
         alarmCheck.check(process.id(), checker.trust());
         thread.wake();

@@ -1,10 +1,11 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.EngineDatabase;
 import io.jangada.sim.world.HostProcess;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,10 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.ConsistencyCase;
+import io.jangada.sim.load.ViolationReporter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseRevoke;
@@ -7,6 +7,8 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.model.DatabaseModel;
 import io.jangada.sim.model.StoreModel;
 

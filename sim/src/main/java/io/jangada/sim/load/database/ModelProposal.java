@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.database.Commands;
 import io.jangada.kv.Command;
@@ -11,7 +11,7 @@ import io.jangada.sim.model.DatabaseModel;
  * A proposal of the database workload: a command and its caller. Members get the encoded form, and
  * the model gets the objects.
  */
-sealed interface ModelProposal {
+public sealed interface ModelProposal {
     /** More than any run stores, because the model has no quota. */
     long QUOTA_BYTES = 1L << 30;
 

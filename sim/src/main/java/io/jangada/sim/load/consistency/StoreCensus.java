@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

@@ -1,8 +1,12 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.EngineStorage;
+import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.StoreWorkload;

@@ -1,9 +1,11 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.consistency.CheckResult;
 import io.jangada.database.consistency.CheckVerdict;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.load.ConsistencyCase;
+import io.jangada.sim.load.ViolationReporter;
 
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,11 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.ViolationReporter;
 
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.HostProcess;
 
 /** The simulated thread that calls {@link ConsistencyChecker#turn} in one process. */
-final class CheckerThread {
+public final class SimThread {
     private static final long DELAY_MIN_NANOS = 10_000;
     private static final long DELAY_MAX_NANOS = 30_000_000;
 
@@ -20,7 +20,7 @@ final class CheckerThread {
     /** Identifies the timer of the last turn, which replaces all earlier ones. */
     private long turns;
 
-    CheckerThread(
+    public SimThread(
             HostProcess<?> process,
             ConsistencyChecker checker,
             CheckHost host,
@@ -33,7 +33,7 @@ final class CheckerThread {
         this.afterTurn = afterTurn;
     }
 
-    void wake() {
+    public void wake() {
         if (!woken) {
             woken = true;
             process.after(choice.spread(DELAY_MIN_NANOS, DELAY_MAX_NANOS), this::turn);

@@ -1,9 +1,11 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Span;
 import io.jangada.kv.Watcher;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.model.StoreModel;
 
 import org.jspecify.annotations.Nullable;

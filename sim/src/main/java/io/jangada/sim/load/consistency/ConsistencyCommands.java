@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.Commands;
 import io.jangada.kv.Command;
@@ -17,6 +17,7 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Permission;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.database.ModelProposal;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,8 +1,9 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.DatabaseCase;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 

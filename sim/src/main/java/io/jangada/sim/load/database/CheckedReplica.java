@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.database.Database;
 import io.jangada.database.DurableDatabase;
@@ -20,6 +20,9 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.EngineDatabase;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.model.DatabaseModel;
 import io.jangada.sim.model.StoreModel;
 import io.jangada.sim.world.Cluster;

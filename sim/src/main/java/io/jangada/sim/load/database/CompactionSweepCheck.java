@@ -1,8 +1,9 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.Compact;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 

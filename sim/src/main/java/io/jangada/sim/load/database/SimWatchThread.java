@@ -1,8 +1,10 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.Store;
 import io.jangada.kv.Watches;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Cluster;
 
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.consistency;
 
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
@@ -8,6 +8,8 @@ import io.jangada.node.StateMachine;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.load.EngineStorage;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.MachineStorage;

@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Put;
@@ -7,6 +7,8 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.load.DatabaseCase;
+import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.model.DatabaseModel;
 
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
@@ -21,6 +21,7 @@ import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.model.StoreModel;
 
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.jangada.sim.load;
+package io.jangada.sim.load.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
