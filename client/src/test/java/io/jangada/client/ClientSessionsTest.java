@@ -14,6 +14,7 @@ import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeSessionCluster;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -371,7 +372,7 @@ final class ClientSessionsTest {
     @Test
     void pinnedViewsShareSessionThatClosesWithClient() throws Exception {
         String first = cluster.startMember();
-        try (Client client = builder(first, "127.0.0.1:" + FakeServer.freePort()).build()) {
+        try (Client client = builder(first, "127.0.0.1:" + FreePorts.free()).build()) {
             client.pinnedTo(first).put(PUT);
             client.pinnedTo(first).put(PUT);
         }

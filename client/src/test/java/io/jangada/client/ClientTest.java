@@ -20,6 +20,7 @@ import io.jangada.client.testing.FakeServer.Behaviour.Hang;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
 import io.jangada.client.testing.FakeServer.Behaviour.RespondThenFail;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 
@@ -91,7 +92,7 @@ final class ClientTest {
     @Test
     void writeFailsOverFromServerThatIsDown() throws Exception {
         try (FakeServer healthy = FakeServer.start(SUCCESS);
-                Client client = client("127.0.0.1:" + FakeServer.freePort(), healthy.endpoint())) {
+                Client client = client("127.0.0.1:" + FreePorts.free(), healthy.endpoint())) {
             for (int i = 0; i < 20; i++) {
                 client.put("k", "v");
             }
@@ -101,7 +102,7 @@ final class ClientTest {
 
     @Test
     void writeIsRetriedUntilServerStarts() throws Exception {
-        int port = FakeServer.freePort();
+        int port = FreePorts.free();
         try (Client client = client("127.0.0.1:" + port)) {
             CompletableFuture<Result.Put> put = client.async().put(Operation.Put.of("k", "v"));
             assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(300)).put("k", "w"))
@@ -222,7 +223,7 @@ final class ClientTest {
 
     @Test
     void closedClientFailsImmediately() throws Exception {
-        Client client = client("127.0.0.1:" + FakeServer.freePort());
+        Client client = client("127.0.0.1:" + FreePorts.free());
         client.close();
         assertThatThrownBy(() -> client.put("k", "v"))
                 .isInstanceOf(CallException.Failed.class)

@@ -22,6 +22,7 @@ import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.retry.Decision.Outcome;
 import io.jangada.client.retry.Failure;
 import io.jangada.client.testing.FakeServer;
+import io.jangada.testing.FreePorts;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Identity;
 
@@ -66,7 +67,7 @@ final class ConnectionDiagnosisTest {
 
     @Test
     void explainsThatNothingListens() throws IOException {
-        assertThat(failure(Client.builder(), "127.0.0.1:" + FakeServer.freePort()))
+        assertThat(failure(Client.builder(), "127.0.0.1:" + FreePorts.free()))
                 .contains("Connection refused; check that the server is running");
         assertThat(failure(Client.builder(), "unix://" + folder.resolve("none")))
                 .contains("the socket file does not exist");

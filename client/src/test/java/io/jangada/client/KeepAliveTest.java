@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.jangada.client.testing.FakeLeaseServer;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Tests that {@link KeepAlive} reports a lost lease neither early nor late. */
 final class KeepAliveTest {
@@ -88,9 +88,7 @@ final class KeepAliveTest {
         CompletableFuture<Status> late = new CompletableFuture<>();
         try (KeepAlive _ = client.keepAlive(1, _ -> renewals.countDown())) {
             server.renewals.add(late);
-            while (!server.renewals.isEmpty()) {
-                LockSupport.parkNanos(5_000_000);
-            }
+            Await.until(() -> server.renewals.isEmpty());
         }
         late.complete(Status.OK);
         assertThat(renewals.await(100, TimeUnit.MILLISECONDS)).isFalse();

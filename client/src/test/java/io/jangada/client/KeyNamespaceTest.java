@@ -2,12 +2,12 @@ package io.jangada.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.FakeServer;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,13 +27,14 @@ final class KeyNamespaceTest {
 
     @BeforeAll
     static void requireEtcd() {
-        assumeThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
+        Tools.require("etcd");
+        Tools.require("etcdctl");
     }
 
     @BeforeEach
     void startEtcdWithForeignKeys() throws Exception {
-        int port = FakeServer.freePort();
-        etcd = EtcdProcess.start(directory, port, FakeServer.freePort());
+        int port = FreePorts.free();
+        etcd = EtcdProcess.start(directory, port, FreePorts.free());
         unscoped = Client.connect("127.0.0.1:" + port);
         scoped = unscoped.namespace("a").namespace("/");
         for (String key : List.of("a", "a/", "a0", "b", "1")) {

@@ -1,10 +1,11 @@
 package io.jangada.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.FakeServer;
+import io.jangada.testing.Await;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /** Tests locks and elections against a real etcd. */
 final class LocksTest {
@@ -28,13 +28,14 @@ final class LocksTest {
 
     @BeforeAll
     static void requireEtcd() {
-        assumeThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
+        Tools.require("etcd");
+        Tools.require("etcdctl");
     }
 
     @BeforeEach
     void startEtcd() throws Exception {
-        int port = FakeServer.freePort();
-        etcd = EtcdProcess.start(directory, port, FakeServer.freePort());
+        int port = FreePorts.free();
+        etcd = EtcdProcess.start(directory, port, FreePorts.free());
         client = Client.builder().endpoints(List.of("127.0.0.1:" + port)).timeout(TIMEOUT).build();
     }
 
@@ -66,9 +67,7 @@ final class LocksTest {
     }
 
     private void awaitKeys(String prefix, int count) {
-        while (client.get(Operation.Get.of(Range.prefix(prefix))).count() != count) {
-            LockSupport.parkNanos(5_000_000);
-        }
+        Await.until(() -> client.get(Operation.Get.of(Range.prefix(prefix))).count() == count);
     }
 
     @Test

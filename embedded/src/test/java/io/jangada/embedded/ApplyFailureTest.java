@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,8 +48,7 @@ final class ApplyFailureTest extends ClusterTestBase {
         cluster.startFounders(2);
         cluster.add(1, 5);
         RaftNode<Long> one = cluster.node(1);
-        TestCluster.await(
-                "cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
         RaftSession<Long> session = one.openSession().join();
         var unknown = session.propose(BAD_COMMAND);
 
@@ -69,7 +69,7 @@ final class ApplyFailureTest extends ClusterTestBase {
         }
         assertThat(cluster.add(2, 1)).isEqualTo(6);
         RequestId retry = new RequestId(session.id(), 1, 1);
-        TestCluster.await(
+        Await.until(
                 "the retry gets the new result",
                 () ->
                         cluster.node(2).propose(retry, BAD_COMMAND).join()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.node.session.RequestId;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,7 @@ final class BackupRestoreTest extends ClusterTestBase {
         Path file = root.resolve("backup");
         cluster.startFounders(3);
         cluster.add(1, 5);
-        TestCluster.await(
-                "cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
         RaftSession<Long> session = cluster.node(1).openSession().join();
         assertThat(session.propose(Counter.add(2)).join().orElseThrow()).isEqualTo(7);
         BackupInfo backup = cluster.node(2).backup(file);
@@ -50,7 +50,7 @@ final class BackupRestoreTest extends ClusterTestBase {
                 .isNotEqualTo(backup.clusterId());
         assertThat(old.propose(Counter.add(1000)).join()).isInstanceOf(RaftOutcome.Rejected.class);
         RequestId retry = new RequestId(session.id(), 1, 1);
-        TestCluster.await(
+        Await.until(
                 "the retry is refused",
                 () ->
                         cluster.node(2).propose(retry, Counter.add(2)).join()
@@ -81,7 +81,7 @@ final class BackupRestoreTest extends ClusterTestBase {
         cluster.founder(3, 3).directory(again).restore(file);
         cluster.start(cluster.founder(3, 3).directory(again));
         LongPredicate refuses = id -> cluster.node(id).status().refusedMembers().contains(3L);
-        TestCluster.await("the refusal", () -> refuses.test(1) || refuses.test(2));
+        Await.until("the refusal", () -> refuses.test(1) || refuses.test(2));
         assertFails(
                 cluster.node(refuses.test(1) ? 1 : 2).readmitMember(3),
                 FailureReason.INVALID,
@@ -92,11 +92,11 @@ final class BackupRestoreTest extends ClusterTestBase {
     void memberThatRestartsWithoutQuorumBacksUpWhatItHadApplied() throws IOException {
         RaftNode<Long> before = cluster.start(cluster.founder(1, 2));
         cluster.start(cluster.founder(2, 2));
-        TestCluster.await("readiness without a request", () -> before.status().isReady());
+        Await.until("readiness without a request", () -> before.status().isReady());
         cluster.add(1, 5);
         long applied = before.backup(root.resolve("before")).index();
         cluster.stop(2);
-        TestCluster.await("the lost quorum", () -> !before.status().isReady());
+        Await.until("the lost quorum", () -> !before.status().isReady());
         cluster.stop(1);
 
         RaftNode<Long> survivor = cluster.start(cluster.founder(1, 2));

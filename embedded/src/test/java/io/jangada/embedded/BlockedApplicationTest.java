@@ -7,6 +7,7 @@ import io.jangada.node.NodeListener;
 import io.jangada.node.ReadMode;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class BlockedApplicationTest extends ClusterTestBase {
     /** Repeats a request, which may miss its short timeout on a busy machine. */
     private static <T> T eventually(Supplier<CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        TestCluster.await(
+        Await.until(
                 "the request succeeds",
                 () ->
                         request.get()
@@ -113,7 +114,7 @@ class BlockedApplicationTest extends ClusterTestBase {
         session.propose(Counter.add(1), TestCluster.PATIENCE).join().orElseThrow();
         Map<String, Future<?>> calls = new LinkedHashMap<>();
         blocked = code;
-        TestCluster.await(
+        Await.until(
                 code + " blocks",
                 () -> {
                     CompletableFuture<?> trigger = trigger(code, node, session);
@@ -184,7 +185,7 @@ class BlockedApplicationTest extends ClusterTestBase {
         calls.put(
                 "Node.changeMembers",
                 node.node().changeMembers(Members.NONE, node.node().members()));
-        calls.forEach((name, call) -> TestCluster.await(name + " ends", call::isDone));
+        calls.forEach((name, call) -> Await.until(name + " ends", call::isDone));
         assertThat(node.status().stopReason()).isEmpty();
     }
 
@@ -204,7 +205,7 @@ class BlockedApplicationTest extends ClusterTestBase {
 
     private void assertSumAfterRestart(boolean durable, long sum) {
         HookedMachine machine = machine(durable);
-        TestCluster.await(
+        Await.until(
                 "the directory is free",
                 () -> {
                     try {
@@ -248,7 +249,7 @@ class BlockedApplicationTest extends ClusterTestBase {
         RaftNode<Long> node = cluster.start(patient(machine).requestTimeout(SHORT));
         node.awaitReady().join();
         blocked = "apply";
-        TestCluster.await(
+        Await.until(
                 "the proposal times out",
                 () -> node.propose(Counter.add(7)).join() instanceof RaftOutcome.Unknown);
         entered.join();
@@ -339,7 +340,7 @@ class BlockedApplicationTest extends ClusterTestBase {
                         code -> {
                             if (code.equals("open")) {
                                 assertThat(Thread.currentThread()).isSameAs(caller);
-                                TestCluster.await("open is interrupted", caller::isInterrupted);
+                                Await.until("open is interrupted", caller::isInterrupted);
                                 onInterrupt.run();
                             }
                         });

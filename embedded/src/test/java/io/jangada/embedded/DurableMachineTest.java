@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.testing.Await;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -126,7 +128,7 @@ final class DurableMachineTest extends ClusterTestBase {
         cluster.add(1, 1);
         assertThat(sum(3)).isEqualTo(8);
         cluster.node(3).snapshot().join();
-        TestCluster.await("the restored file is deleted", () -> !hasFullSnapshot(3));
+        Await.until("the restored file is deleted", () -> !hasFullSnapshot(3));
         cluster.stop(3);
         Files.delete(file(3));
 

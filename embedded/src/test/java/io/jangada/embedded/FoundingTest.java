@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Readiness;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,8 +60,8 @@ class FoundingTest {
         }
         cluster.startFounders(3);
         cluster.add(1, 7);
-        TestCluster.await("all hellos", () -> cluster.node(1).node().memberVersions().size() == 3);
-        TestCluster.await("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("all hellos", () -> cluster.node(1).node().memberVersions().size() == 3);
+        Await.until("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
     }
 
     private RaftNodeBuilder<Long> onNewDisk(long id) {
@@ -68,8 +69,7 @@ class FoundingTest {
     }
 
     private void awaitReason(long id, String text) {
-        TestCluster.await(
-                text, () -> cluster.node(id).status().readiness().reason().contains(text));
+        Await.until(text, () -> cluster.node(id).status().readiness().reason().contains(text));
     }
 
     private long countLines(String text) {
@@ -122,7 +122,7 @@ class FoundingTest {
         startWithData(false);
         cluster.stop(1);
         cluster.start(cluster.founder(1, 1).directory(directory));
-        TestCluster.await("a stray call", () -> countLines("TWO HISTORIES") > 0);
+        Await.until("a stray call", () -> countLines("TWO HISTORIES") > 0);
         cluster.add(1, 5);
         assertThat(cluster.sum(1)).isEqualTo(5);
     }
@@ -134,7 +134,7 @@ class FoundingTest {
         recoverAlone(origin, directory);
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).directory(directory));
         cluster.add(1, 7);
-        TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
+        Await.until("version 2", () -> first.status().clusterVersion() == 2);
         for (long id = 2; id <= 3; id++) {
             cluster.start(cluster.joiner(id, 1));
             first.addMember(id, cluster.address(id)).join();
@@ -150,7 +150,7 @@ class FoundingTest {
         cluster.stop(1);
         RaftNode<Long> joiner =
                 cluster.start(cluster.joiner(1, 2).directory(root.resolve("joined")));
-        TestCluster.await("the refusal", () -> joiner.status().stopReason().isPresent());
+        Await.until("the refusal", () -> joiner.status().stopReason().isPresent());
         cluster.stop(1);
         cluster.node(cluster.leader()).readmitMember(1).join();
         cluster.start(cluster.joiner(1, 2).directory(root.resolve("joined")));
@@ -162,8 +162,7 @@ class FoundingTest {
         startWithData(true);
         cluster.stop(3);
         cluster.start(onNewDisk(3));
-        TestCluster.await(
-                "the refusal", () -> cluster.node(1).status().refusedMembers().contains(3L));
+        Await.until("the refusal", () -> cluster.node(1).status().refusedMembers().contains(3L));
         cluster.stop(3);
         cluster.node(1).awaitReady().join();
         cluster.node(1).readmitMember(3).join();
@@ -177,7 +176,7 @@ class FoundingTest {
         cluster.start(cluster.founder(1, 3));
         cluster.start(cluster.founder(2, 3));
         cluster.add(1, 7);
-        TestCluster.await("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
 
         cluster.stop(3);
         cluster.start(cluster.founder(3, 3).cluster("tset"));
@@ -200,9 +199,9 @@ class FoundingTest {
         cluster.add(3, 100);
 
         cluster.start(cluster.founder(1, 3));
-        TestCluster.await(
+        Await.until(
                 "the refusal", () -> countLines("the two members have data from different") > 0);
-        TestCluster.await("the warnings", () -> countLines("TWO HISTORIES") >= 3);
+        Await.until("the warnings", () -> countLines("TWO HISTORIES") >= 3);
         assertThat(cluster.sum(3)).isEqualTo(100);
         cluster.stop(2);
         cluster.stop(3);

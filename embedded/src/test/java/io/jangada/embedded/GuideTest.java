@@ -8,6 +8,7 @@ import io.jangada.embedded.RaftOutcome.Unknown;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
+import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
 
 import org.jspecify.annotations.NullUnmarked;
@@ -157,7 +158,7 @@ class GuideTest extends ClusterTestBase {
                 startFounder(id, directoryWithCertificate(authority, id), a, b, cluster.address(3));
             }
             RaftNode<Long> node = started.getFirst();
-            TestCluster.await("version 2", () -> node.status().clusterVersion() == 2);
+            Await.until("version 2", () -> node.status().clusterVersion() == 2);
             startJoiner(directoryWithCertificate(authority, 4), a, b, cluster.address(4));
 
             use(node, counters.getFirst(), cluster.address(4));

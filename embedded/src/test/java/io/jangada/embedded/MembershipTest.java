@@ -16,6 +16,7 @@ import io.jangada.raft.Message;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.testing.Await;
 import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Tag;
@@ -88,7 +89,7 @@ class MembershipTest extends ClusterTestBase {
     void learnerMovesCatchesUpFromSnapshotAndIsPromoted() throws IOException {
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).retainedEntries(0));
         cluster.add(1, 42);
-        TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
+        Await.until("version 2", () -> first.status().clusterVersion() == 2);
         Members alone = first.node().members();
         Members noUrl = alone.withLearner(new ServerId(2));
         Addresses noScheme = Addresses.NONE.with(new ServerId(2), List.of(cluster.address(2)));
@@ -103,7 +104,7 @@ class MembershipTest extends ClusterTestBase {
         assertFails(first.transferLeadership(2), FailureReason.INVALID, "2 is not a voter");
         assertFails(first.transferLeadership(), FailureReason.INVALID, "1 is the only voter");
         long snapshotIndex = first.snapshot().join();
-        TestCluster.await("compaction", () -> first.status().snapshotIndex() == snapshotIndex);
+        Await.until("compaction", () -> first.status().snapshotIndex() == snapshotIndex);
         assertThat(first.followers().values())
                 .singleElement()
                 .extracting(FollowerStatus::lag)
@@ -113,7 +114,7 @@ class MembershipTest extends ClusterTestBase {
         assertThat(learner.awaitApplied(snapshotIndex).join())
                 .isGreaterThanOrEqualTo(snapshotIndex);
         assertThat(cluster.sum(2)).isEqualTo(42);
-        TestCluster.await(
+        Await.until(
                 "no lag",
                 () -> first.followers().values().stream().allMatch(one -> one.lag() == 0));
         assertThat(learner.followers()).isEmpty();
@@ -172,7 +173,7 @@ class MembershipTest extends ClusterTestBase {
 
         assertThat(pending).allMatch(outcome -> outcome.join() instanceof RaftOutcome.Applied);
         // Without a handover the other member would fail its pre-vote, and stay in the term.
-        TestCluster.await("the next term", () -> other.status().term() > term);
+        Await.until("the next term", () -> other.status().term() > term);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.testing.Await;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -18,7 +20,7 @@ class MovedMemberTest extends ClusterTestBase {
         cluster.node(1).changeAddress(3, cluster.address(7)).join();
         cluster.start(cluster.builder(3).listen(cluster.address(7)));
         cluster.add(3, 1);
-        TestCluster.await(
+        Await.until(
                 "the move is on disk",
                 () -> cluster.node(3).node().metrics().walQueuedBytes() == 0);
         cluster.stop(3);

@@ -11,6 +11,7 @@ import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,7 @@ final class QuorumRecoveryTest extends ClusterTestBase {
     void removedMemberServesAsSurvivor() throws IOException {
         cluster.startFounders(2);
         cluster.add(1, 5);
-        TestCluster.await("version 2", () -> cluster.node(2).status().clusterVersion() == 2);
+        Await.until("version 2", () -> cluster.node(2).status().clusterVersion() == 2);
         cluster.node(2).transferLeadership(2).join();
         cluster.node(2).removeMember(2).join();
         cluster.stop(2);
@@ -148,7 +149,7 @@ final class QuorumRecoveryTest extends ClusterTestBase {
         cluster.add(2, 100);
         cluster.stop(2);
         RaftNode<Long> refused = cluster.start(cluster.founder(2, 2).directory(older));
-        TestCluster.await("the ruling", () -> refused.status().stopReason().isPresent());
+        Await.until("the ruling", () -> refused.status().stopReason().isPresent());
         cluster.stop(2);
         cluster.stop(1);
 

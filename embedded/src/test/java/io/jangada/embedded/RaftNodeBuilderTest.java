@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.raft.ServerId;
+import io.jangada.testing.FreePorts;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class RaftNodeBuilderTest {
     }
 
     private RaftNodeBuilder<Long> valid() {
-        return named().member(1, "127.0.0.1:" + TestCluster.freePort());
+        return named().member(1, "127.0.0.1:" + FreePorts.free());
     }
 
     private static void assertRefused(ThrowingCallable call, String start) {
@@ -93,7 +94,7 @@ class RaftNodeBuilderTest {
         assertRefused(() -> empty().cluster("bank").self(1).start(), "directory is required");
         assertRefused(() -> empty().cluster("bank").directory(root).start(), "self is required");
         assertRefused(
-                () -> named().join("127.0.0.1:" + TestCluster.freePort()).start(),
+                () -> named().join("127.0.0.1:" + FreePorts.free()).start(),
                 "listen is required with join");
         assertRefused(() -> named().start(), "member or join is required");
     }
@@ -102,7 +103,7 @@ class RaftNodeBuilderTest {
     void contradictionIsNamed() {
         assertRefused(() -> valid().self(2).start(), "self is 2, but no member has that id");
         assertRefused(
-                () -> valid().join("127.0.0.1:" + TestCluster.freePort()).start(),
+                () -> valid().join("127.0.0.1:" + FreePorts.free()).start(),
                 "member and join exclude");
         assertRefused(() -> valid().plaintext().tls(root, root, root).start(), "tls and plaintext");
         assertRefused(
@@ -122,7 +123,7 @@ class RaftNodeBuilderTest {
                 "the member address b.invalid:7000 is not on the loopback interface");
         assertRefused(() -> byDefault.toUrl("join", "127.0.0.1.invalid:7000"), "join 127.0.0.1.in");
         assertRefused(
-                () -> valid().listen("0.0.0.0:" + TestCluster.freePort()).start().close(),
+                () -> valid().listen("0.0.0.0:" + FreePorts.free()).start().close(),
                 "the listen address 0.0.0.0:");
 
         assertThat(byDefault.toUrl("", "[::1]:7")).isEqualTo("http://[::1]:7");

@@ -1,5 +1,7 @@
 package io.jangada.embedded;
 
+import io.jangada.testing.Await;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -14,7 +16,7 @@ class RecordingListener implements RaftListener {
     }
 
     void await(String start) {
-        TestCluster.await(start, () -> events.stream().anyMatch(event -> event.startsWith(start)));
+        Await.until(start, () -> events.stream().anyMatch(event -> event.startsWith(start)));
     }
 
     @Override

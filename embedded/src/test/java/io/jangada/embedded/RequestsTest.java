@@ -14,6 +14,7 @@ import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class RequestsTest extends ClusterTestBase {
         for (int command = 0; command < 5; command++) {
             cluster.add(1, 1);
         }
-        TestCluster.await("a snapshot", () -> node.status().snapshotIndex() > 0);
+        Await.until("a snapshot", () -> node.status().snapshotIndex() > 0);
         cluster.stop(1);
 
         RaftNodeBuilder<Long> builder = cluster.founder(1, 1);
@@ -95,13 +96,13 @@ class RequestsTest extends ClusterTestBase {
         long large = bySize.status().commitIndex() + 1;
         assertThat(bySize.status().snapshotIndex()).isZero();
         bySize.propose(Bytes.utf8("0".repeat(1000))).join().orElseThrow();
-        TestCluster.await("a snapshot", () -> bySize.status().snapshotIndex() >= large);
+        Await.until("a snapshot", () -> bySize.status().snapshotIndex() >= large);
         cluster.stop(1);
 
         RaftNode<Long> byTime =
                 cluster.start(cluster.founder(1, 1).snapshotInterval(Duration.ofMillis(50)));
         long first = bySize.status().snapshotIndex();
-        TestCluster.await(
+        Await.until(
                 "another snapshot",
                 () -> cluster.add(1, 1) > 0 && byTime.status().snapshotIndex() > first);
     }
@@ -110,7 +111,7 @@ class RequestsTest extends ClusterTestBase {
     void leaderIgnoresMalformedAndOutdatedTransferRequests() throws IOException {
         RaftNode<Long> node = cluster.start(cluster.founder(1, 1));
         node.awaitReady().join();
-        TestCluster.await("leading", () -> node.status().isLeader());
+        Await.until("leading", () -> node.status().isLeader());
         long term = node.status().term();
         Bytes valid = new TransferRequest(term, new ServerId(2)).encode();
         byte[] otherKind = valid.toArray();
@@ -187,7 +188,7 @@ class RequestsTest extends ClusterTestBase {
                         node.close();
                     }
                 });
-        TestCluster.await("closed", () -> blocked.events.getLast().equals("no leader"));
+        Await.until("closed", () -> blocked.events.getLast().equals("no leader"));
         cluster.stop(1);
         assertThat(cluster.start(cluster.founder(1, 1)).id()).isEqualTo(1);
     }
@@ -210,7 +211,7 @@ class RequestsTest extends ClusterTestBase {
         List<CompletableFuture<RaftOutcome<Long>>> outcomes =
                 Stream.generate(() -> node.propose(Counter.add(1))).limit(10).toList();
         try {
-            TestCluster.await("commands", () -> node.node().stats().proposalsPending() == 0);
+            Await.until("commands", () -> node.node().stats().proposalsPending() == 0);
             assertThat(node.node().read().join()).isInstanceOf(ReadOutcome.Ready.class);
             assertThat(outcomes).noneMatch(CompletableFuture::isDone);
             cluster.stop(1);
@@ -250,8 +251,7 @@ class RequestsTest extends ClusterTestBase {
             assertThat(session.propose(Counter.add(0), brief.dividedBy(5)).join())
                     .isInstanceOf(RaftOutcome.Unknown.class);
             // Only these two first attempts are certain to time out.
-            TestCluster.await(
-                    "timeouts", () -> first.node().stats().proposalsFailed() >= failed + 2);
+            Await.until("timeouts", () -> first.node().stats().proposalsFailed() >= failed + 2);
         } finally {
             release.complete(null);
         }

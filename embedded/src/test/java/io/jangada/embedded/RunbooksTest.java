@@ -2,6 +2,8 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.testing.Await;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +53,7 @@ final class RunbooksTest extends ClusterTestBase {
     private void followRunbooks() throws IOException {
         for (long id = 1; id <= 3; id++) {
             RaftNode<Long> node = cluster.node(id);
-            TestCluster.await("version 2", () -> node.status().clusterVersion() == 2);
+            Await.until("version 2", () -> node.status().clusterVersion() == 2);
         }
         readmitMemberWithLostDisk();
         replaceMember();
@@ -63,7 +65,7 @@ final class RunbooksTest extends ClusterTestBase {
         cluster.stop(3);
         Files.move(cluster.directory(3), root.resolve("lost"));
         cluster.start(cluster.joiner(3, 1));
-        TestCluster.await("the refusal", () -> refusesMember3(1) || refusesMember3(2));
+        Await.until("the refusal", () -> refusesMember3(1) || refusesMember3(2));
         cluster.stop(3);
         cluster.node(refusesMember3(1) ? 1 : 2).readmitMember(3).join();
         cluster.start(cluster.joiner(3, 1));

@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
@@ -112,8 +113,7 @@ class SafeDefaultsTest extends ClusterTestBase {
             cluster.start(cluster.founder(2, 3).cluster("other"));
             cluster.start(cluster.founder(3, 3).member(4, cluster.address(4)));
             for (String cause : List.of("cluster id differs", "initial cluster differs")) {
-                TestCluster.await(
-                        cause, () -> warnings.stream().anyMatch(line -> line.contains(cause)));
+                Await.until(cause, () -> warnings.stream().anyMatch(line -> line.contains(cause)));
             }
         } finally {
             log.removeHandler(handler);
@@ -129,7 +129,7 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.startFounders(3);
         cluster.add(3, 1);
         RaftNode<Long> first = cluster.node(1);
-        TestCluster.await("version 2", () -> first.status().clusterVersion() == 2);
+        Await.until("version 2", () -> first.status().clusterVersion() == 2);
         assertFails(first.readmitMember(3), FailureReason.INVALID, "is not refused by member 1");
         cluster.stop(3);
         Path older = root.resolve("older");
@@ -139,13 +139,13 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.stop(3);
 
         RaftNode<Long> rolledBack = cluster.start(cluster.founder(3, 3).directory(older));
-        TestCluster.await("the ruling", () -> rolledBack.status().stopReason().isPresent());
+        Await.until("the ruling", () -> rolledBack.status().stopReason().isPresent());
         assertFails(rolledBack.awaitReady(), FailureReason.STOPPED, "call readmitMember");
-        TestCluster.await("the refusal", () -> first.status().refusedMembers().contains(3L));
+        Await.until("the refusal", () -> first.status().refusedMembers().contains(3L));
         first.readmitMember(3).join();
-        TestCluster.await("the re-admission", () -> rolledBack.status().stopReason().isEmpty());
+        Await.until("the re-admission", () -> rolledBack.status().stopReason().isEmpty());
         assertThat(cluster.sum(3)).isEqualTo(2);
-        TestCluster.await("acceptance", () -> first.status().refusedMembers().isEmpty());
+        Await.until("acceptance", () -> first.status().refusedMembers().isEmpty());
         cluster.stop(3);
 
         RecordingListener events = new RecordingListener();
@@ -174,6 +174,6 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.stop(1);
 
         RaftNode<Long> node = cluster.start(cluster.founder(1, 1));
-        TestCluster.await("version 2", () -> node.status().clusterVersion() == 2);
+        Await.until("version 2", () -> node.status().clusterVersion() == 2);
     }
 }

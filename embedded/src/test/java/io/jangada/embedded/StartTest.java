@@ -9,6 +9,8 @@ import io.jangada.node.Node;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +57,7 @@ class StartTest extends ClusterTestBase {
 
     @Test
     void takenPortLeavesNothingBehind() throws IOException {
-        int port = TestCluster.freePort();
+        int port = FreePorts.free();
         try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(
                     cluster.builder(7).member(7, "127.0.0.1:" + port),
@@ -68,12 +70,12 @@ class StartTest extends ClusterTestBase {
         assertThat(cluster.node(7).node().members().addresses().text())
                 .endsWith(cluster.address(7));
         cluster.stop(7);
-        TestCluster.await("the threads end", () -> !hasThreads(7));
+        Await.until("the threads end", () -> !hasThreads(7));
     }
 
     @Test
     void portTakenDuringStartLeavesNothingBehind() throws IOException {
-        int port = TestCluster.freePort();
+        int port = FreePorts.free();
         try (ServerSocket rival = new ServerSocket()) {
             // The member asks for the codec after it has tried the port, and before it listens.
             Counter racing =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Node;
 import io.jangada.raft.Bytes;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,7 @@ class StuckStateMachineTest extends ClusterTestBase {
                         .listen(cluster.address(2)));
         try {
             var _ = first.addMember(2, cluster.address(2));
-            TestCluster.await(
+            Await.until(
                     "the learner has the log",
                     () -> first.followers().values().stream().anyMatch(one -> one.lag() == 0));
             awaitTimeout(
@@ -69,16 +70,16 @@ class StuckStateMachineTest extends ClusterTestBase {
         logger.setFilter(line -> lines.add(line.getMessage()));
         try {
             var _ = stuck.propose(Counter.add(1));
-            TestCluster.await("the healthy member leads", () -> healthy.status().isLeader());
-            TestCluster.await(
+            Await.until("the healthy member leads", () -> healthy.status().isLeader());
+            Await.until(
                     "the stack is logged",
                     () -> lines.stream().anyMatch(line -> line.contains("BlockingCounter.apply")));
-            TestCluster.await(
+            Await.until(
                     "the leader shows the lag",
                     () ->
                             healthy.followers().values().stream()
                                     .anyMatch(one -> one.appliedLag().orElse(0) > 0));
-            TestCluster.await(
+            Await.until(
                     "a transfer back is refused",
                     () ->
                             String.valueOf(

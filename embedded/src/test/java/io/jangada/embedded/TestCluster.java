@@ -1,29 +1,23 @@
 package io.jangada.embedded;
 
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** Members with a {@link Counter} each, on loopback ports. */
 final class TestCluster implements AutoCloseable {
     /** Generous, because the machine may be busy. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
 
     private final Path root;
     private final Map<Long, String> addresses = new TreeMap<>();
@@ -32,30 +26,6 @@ final class TestCluster implements AutoCloseable {
 
     TestCluster(Path root) {
         this.root = root;
-    }
-
-    /** The port is below the ephemeral range, so that no outgoing connection takes it. */
-    static int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(13_000, 31_000);
-            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (USED_PORTS.add(port)) {
-                    return port;
-                }
-            } catch (IOException taken) {
-                USED_PORTS.add(port);
-            }
-        }
-    }
-
-    static void await(String description, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("timed out: " + description);
-            }
-            LockSupport.parkNanos(5_000_000);
-        }
     }
 
     /** Returns the exception with which {@code request} fails. */
@@ -68,7 +38,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     String address(long id) {
-        return addresses.computeIfAbsent(id, _ -> "127.0.0.1:" + freePort());
+        return addresses.computeIfAbsent(id, _ -> "127.0.0.1:" + FreePorts.free());
     }
 
     Path directory(long id) {
@@ -129,7 +99,7 @@ final class TestCluster implements AutoCloseable {
     /** Adds {@code amount} through a member, and returns the new sum. */
     long add(long id, long amount) {
         AtomicReference<RaftOutcome<Long>> outcome = new AtomicReference<>();
-        await(
+        Await.until(
                 "member " + id + " takes a proposal",
                 () -> {
                     outcome.set(node(id).propose(Counter.add(amount)).join());
@@ -147,7 +117,7 @@ final class TestCluster implements AutoCloseable {
     /** Waits until a running member leads, and returns its id. */
     long leader() {
         AtomicLong leader = new AtomicLong();
-        await(
+        Await.until(
                 "a member leads",
                 () -> {
                     running.values().stream()

@@ -11,6 +11,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Tag;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,17 +122,14 @@ class JoiningMemberTest {
     }
 
     private static Addresses addresses() throws IOException {
-        List<ServerSocket> free = new ArrayList<>();
+
         Addresses all = Addresses.NONE;
         for (int id = 1; id <= 4; id++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            free.add(socket);
-            String url = "http://127.0.0.1:" + socket.getLocalPort();
+
+            String url = "http://127.0.0.1:" + FreePorts.free();
             all = all.with(new ServerId(id), List.of(url));
         }
-        for (ServerSocket socket : free) {
-            socket.close();
-        }
+
         return all;
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.micrometer;
 
-import static io.jangada.micrometer.TestMembers.await;
 import static io.jangada.micrometer.TestMembers.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,8 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -34,8 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,7 +77,7 @@ class RaftMetricsTest {
     }
 
     private void change(Members next) {
-        await(
+        Await.until(
                 "the configuration changes",
                 () ->
                         leader.changeMembers(leader.members(), next).join()
@@ -97,7 +96,7 @@ class RaftMetricsTest {
         for (int i = 0; i < 5; i++) {
             propose(leader);
         }
-        await(
+        Await.until(
                 "samples arrive",
                 () -> value("commit.latency") >= 5 && value("wal.fsync.latency") >= 5);
 
@@ -116,7 +115,7 @@ class RaftMetricsTest {
             leader.propose(new RequestId(session.id(), 1, 1), Bytes.utf8("1234567")).join();
         }
         long index = ((SaveSnapshotOutcome.Saved) leader.saveSnapshot().join()).index();
-        await("the size is published", () -> value("snapshot.size") > 0);
+        Await.until("the size is published", () -> value("snapshot.size") > 0);
 
         assertThat(value("role", "role", "leader")).isOne();
         assertThat(value("role", "role", "follower")).isZero();
@@ -143,7 +142,7 @@ class RaftMetricsTest {
             entered.join();
             var _ = leader.propose(Bytes.utf8("abc"));
             var _ = leader.propose(Bytes.utf8("de"));
-            await("both are committed", () -> value("apply.lag") >= 2);
+            Await.until("both are committed", () -> value("apply.lag") >= 2);
 
             assertThat(value("proposals.pending")).isEqualTo(2);
             assertThat(value("proposals.pending.size")).isEqualTo(5);
@@ -151,7 +150,8 @@ class RaftMetricsTest {
         } finally {
             release.complete(null);
         }
-        await("the lag ends", () -> value("apply.lag") == 0 && value("proposals.pending") == 0);
+        Await.until(
+                "the lag ends", () -> value("apply.lag") == 0 && value("proposals.pending") == 0);
     }
 
     @Test
@@ -159,7 +159,7 @@ class RaftMetricsTest {
         bind(leader, registry);
         Members alone = leader.members();
         change(alone.withLearner(TWO));
-        await(
+        Await.until(
                 "an absent learner lacks the whole log",
                 () ->
                         value("follower.lag", "follower", "2")
@@ -169,12 +169,12 @@ class RaftMetricsTest {
         assertThat(value("follower.apply.lag")).isNaN();
 
         members.start(2, Members.NONE);
-        await(
+        Await.until(
                 "it catches up",
                 () -> value("follower.lag") == 0 && value("follower.responsive") == 1);
-        await("it applies", () -> value("follower.apply.lag") == 0);
+        Await.until("it applies", () -> value("follower.apply.lag") == 0);
         change(alone);
-        await("its meters go", () -> registry.find("jangada.follower.lag").meter() == null);
+        Await.until("its meters go", () -> registry.find("jangada.follower.lag").meter() == null);
     }
 
     @Test
@@ -183,9 +183,11 @@ class RaftMetricsTest {
         RaftMetrics first = bind(leader, registry);
         bind(second, registry);
         change(leader.members().withJoining(TWO));
-        await("member 2 votes", () -> value("follower.voter", "member", "1", "follower", "2") == 1);
+        Await.until(
+                "member 2 votes",
+                () -> value("follower.voter", "member", "1", "follower", "2") == 1);
 
-        await(
+        Await.until(
                 "only member 2 has followers",
                 () -> {
                     if (leader.status().role() == Standing.LEADER) {
@@ -219,7 +221,7 @@ class RaftMetricsTest {
 
         assertThat(registry.getMeters()).isEmpty();
         assertThat(other.getMeters()).isEmpty();
-        await("the thread ends", () -> !hasUpdateThread());
+        Await.until("the thread ends", () -> !hasUpdateThread());
         assertThatThrownBy(() -> metrics.bindTo(registry)).hasMessageContaining("are closed");
     }
 
@@ -237,7 +239,7 @@ class RaftMetricsTest {
         bind(leader, registry);
         assertThat(value("running")).isOne();
         leader.close();
-        await("the thread ends", () -> !hasUpdateThread());
+        Await.until("the thread ends", () -> !hasUpdateThread());
 
         assertThat(value("running")).isZero();
         assertThat(value("role", "role", "leader")).isZero();
@@ -320,7 +322,7 @@ class RaftMetricsTest {
                         throw new IllegalStateException("on purpose");
                     }
                 }));
-        await(
+        Await.until(
                 "later samples arrive",
                 () -> {
                     propose(leader);
@@ -345,10 +347,7 @@ class RaftMetricsTest {
 
     @Test
     void tagsTheMetersOfARaftNode() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.free();
         try (RaftNode<Bytes> node =
                         RaftNode.builder(new TestMembers.Register())
                                 .cluster("bank")

@@ -16,6 +16,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.testing.Await;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,8 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** Members on real threads and files, with small segments and an in-memory network. */
 final class TestMembers implements AutoCloseable {
@@ -107,19 +106,9 @@ final class TestMembers implements AutoCloseable {
     }
 
     static void propose(Node<Bytes> at) {
-        await(
+        Await.until(
                 "a proposal is applied",
                 () -> at.propose(Bytes.utf8("x")).join() instanceof Outcome.Applied);
-    }
-
-    static void await(String description, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("timed out: " + description);
-            }
-            LockSupport.parkNanos(5_000_000);
-        }
     }
 
     @Override

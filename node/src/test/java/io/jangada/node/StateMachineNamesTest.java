@@ -7,6 +7,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** A state machine may implement, and a caller may use, the standard or the older method names. */
 @SuppressWarnings("deprecation")
@@ -188,11 +188,7 @@ class StateMachineNamesTest {
         try (Node<String> node = open(directory, machine(standardNames))) {
             assertThat(node.propose(Bytes.utf8("a")).get(60, TimeUnit.SECONDS))
                     .isEqualTo(new Outcome.Applied<>(2, "a"));
-            long deadline = System.nanoTime() + 60 * SECOND;
-            while (node.status().snapshotIndex() < 2) {
-                assertThat(System.nanoTime() - deadline).as("a snapshot in time").isNegative();
-                LockSupport.parkNanos(1_000_000);
-            }
+            Await.until(() -> node.status().snapshotIndex() >= 2);
         }
 
         TextMachine restarted = machine(standardNames);

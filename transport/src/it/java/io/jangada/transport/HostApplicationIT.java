@@ -1,8 +1,9 @@
 package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 import io.jangada.tls.Authority;
 import io.jangada.transport.internal.socket.GrpcVersions;
 
@@ -97,10 +98,7 @@ final class HostApplicationIT {
 
     @Test
     void runsOnJava21BesideGrpcNettyAndProtobuf3() throws Exception {
-        if (System.getenv("JANGADA_REQUIRE_TOOLS") == null) {
-            assumeThat(JDK_21).as("JANGADA_JAVA21_HOME").isNotEmpty();
-        }
-        assertThat(JDK_21).as("JANGADA_JAVA21_HOME").isNotEmpty();
+        Tools.require(!JDK_21.isEmpty(), "JANGADA_JAVA21_HOME is not set");
 
         Run run = run(JDK_21, libraries("grpc-bom"), "io.grpc.netty");
 
@@ -147,8 +145,8 @@ final class HostApplicationIT {
                                 classPath(libraries),
                                 HostApplication.class.getName(),
                                 folder.toString(),
-                                String.valueOf(TestTransport.freePort()),
-                                String.valueOf(TestTransport.freePort()),
+                                String.valueOf(FreePorts.free()),
+                                String.valueOf(FreePorts.free()),
                                 ownTransport)
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile());

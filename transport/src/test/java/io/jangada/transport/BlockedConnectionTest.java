@@ -3,6 +3,8 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -22,8 +24,8 @@ class BlockedConnectionTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        int portB = TestTransport.freePort();
-        settingsA = TestTransport.settings(1, TestTransport.freePort(), 2, portB);
+        int portB = FreePorts.free();
+        settingsA = TestTransport.settings(1, FreePorts.free(), 2, portB);
         settingsB =
                 TestTransport.settings(
                         2, portB, 1, settingsA.listen().getFirst().socket().getPort());
@@ -31,7 +33,7 @@ class BlockedConnectionTest {
 
     /** Sends until a frame is dropped, and then checks that the queue stays bounded. */
     private static void fillQueue(TestTransport a, LongFunction<Frame> frame) {
-        TestTransport.await(() -> !a.send(2, frame.apply(1)));
+        Await.until(() -> !a.send(2, frame.apply(1)));
         for (int i = 0; i < 1000; i++) {
             a.send(2, frame.apply(1));
             assertThat(a.transport.waitingBytes(TestTransport.id(2)))
@@ -60,7 +62,7 @@ class BlockedConnectionTest {
                 TestTransport a = new TestTransport(settingsA).start()) {
             a.awaitConnected();
             b.nextStream(ConnectionType.SNAPSHOT);
-            TestTransport.await(() -> a.send(2, TestTransport.chunk(0, 1)));
+            Await.until(() -> a.send(2, TestTransport.chunk(0, 1)));
             fillQueue(a, offset -> TestTransport.chunk(offset, 100_000));
             assertThat(a.send(2, TestTransport.heartbeat(1))).isTrue();
             assertThat(b.next(ConnectionType.CONTROL)).isEqualTo(TestTransport.heartbeat(1));

@@ -3,6 +3,8 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Message;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.connection.OutboundConnection;
 
@@ -28,8 +30,8 @@ class ConnectionFailureTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        portA = TestTransport.freePort();
-        portB = TestTransport.freePort();
+        portA = FreePorts.free();
+        portB = FreePorts.free();
     }
 
     private TestTransport b = new TestTransport(TestTransport.settings(2, 1, 1, 1));
@@ -65,7 +67,7 @@ class ConnectionFailureTest {
                     a.awaitConnected();
                 }
             }
-            TestTransport.await(() -> a.send(2, TestTransport.append(FRAMES, 10)));
+            Await.until(() -> a.send(2, TestTransport.append(FRAMES, 10)));
             long last = 0;
             long arrived = 0;
             while (last < FRAMES) {
@@ -95,11 +97,11 @@ class ConnectionFailureTest {
                         new TestTransport(TestTransport.settings(1, portA, 2, proxy.port()))
                                 .start()) {
             a.awaitConnected();
-            TestTransport.await(() -> b.traffic().activeIn() == 2);
+            Await.until(() -> b.traffic().activeIn() == 2);
             proxy.blackhole();
-            TestTransport.await(() -> b.traffic().activeIn() == 0);
+            Await.until(() -> b.traffic().activeIn() == 0);
             assertThat(a.nextLost()).isEqualTo(TestTransport.id(2));
-            TestTransport.await(() -> a.traffic().activeOut() == 0);
+            Await.until(() -> a.traffic().activeOut() == 0);
             assertThat(a.send(2, TestTransport.heartbeat(1))).isFalse();
         }
     }
@@ -111,7 +113,7 @@ class ConnectionFailureTest {
         log.setFilter(record -> lines.add(record.getMessage()));
         try (TestTransport _ =
                 new TestTransport(TestTransport.settings(1, portA, 2, portB)).start()) {
-            TestTransport.await(() ->
+            Await.until(() ->
                     lines.stream()
                             .anyMatch(line ->
                                     line.contains(":" + portB + ",")
@@ -127,7 +129,7 @@ class ConnectionFailureTest {
                 TestTransport a =
                         new TestTransport(TestTransport.settings(1, portA, 2, portB)).start()) {
             assertThat(mute.isBound()).isTrue();
-            TestTransport.await(() -> a.traffic().failures() >= 2);
+            Await.until(() -> a.traffic().failures() >= 2);
             assertThat(a.traffic().activeOut()).isZero();
             assertThat(a.send(2, TestTransport.heartbeat(1))).isFalse();
             assertThat(a.lost).isEmpty();
@@ -139,8 +141,7 @@ class ConnectionFailureTest {
         long start = System.nanoTime();
         try (TestTransport a =
                 new TestTransport(TestTransport.settings(1, portA, 2, portB)).start()) {
-            TestTransport.await(
-                    () -> a.traffic().failures() >= 12L * ConnectionType.values().length);
+            Await.until(() -> a.traffic().failures() >= 12L * ConnectionType.values().length);
             // Each connection waits 5, 10, 20, 40 and seven times 50 ms, halved at most by jitter.
             assertThat(System.nanoTime() - start)
                     .isGreaterThan(TimeUnit.MILLISECONDS.toNanos((75 + 7 * 50) / 2));

@@ -10,6 +10,8 @@ import io.jangada.node.ReadMode;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,11 +59,11 @@ class ElectionTimeoutsTest {
         log.addHandler(warnings);
         Addresses all =
                 Addresses.NONE
-                        .with(id(1), List.of("http://127.0.0.1:" + TestTransport.freePort()))
-                        .with(id(2), List.of("http://127.0.0.1:" + TestTransport.freePort()));
+                        .with(id(1), List.of("http://127.0.0.1:" + FreePorts.free()))
+                        .with(id(2), List.of("http://127.0.0.1:" + FreePorts.free()));
         try (Node<Long> one = start(1, 1000, all);
                 Node<Long> two = start(2, 700, all)) {
-            TestTransport.await(() -> {
+            Await.until(() -> {
                 var _ = two.transferLeadership(id(1)).join();
                 var _ = one.read(ReadMode.LEASE).join();
                 return !lines.isEmpty();

@@ -9,6 +9,8 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.connection.OutboundConnection;
@@ -37,8 +39,8 @@ class GrpcTransportTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        int portA = TestTransport.freePort();
-        int portB = TestTransport.freePort();
+        int portA = FreePorts.free();
+        int portB = FreePorts.free();
         a.close();
         settingsA = TestTransport.settings(1, portA, 2, portB);
         settingsB = TestTransport.settings(2, portB, 1, portA);
@@ -70,7 +72,7 @@ class GrpcTransportTest {
         assertThat(a.send(2, forward)).isTrue();
         for (int i = 1; i <= 2000; i++) {
             int index = i;
-            TestTransport.await(() -> a.send(2, TestTransport.append(index, index % 50)));
+            Await.until(() -> a.send(2, TestTransport.append(index, index % 50)));
         }
         assertThat(b.next()).isEqualTo(new TestTransport.Received(TestTransport.id(1), forward));
         for (int i = 1; i <= 2000; i++) {
@@ -81,7 +83,7 @@ class GrpcTransportTest {
         }
         assertThat(a.traffic().sentFrames()).isEqualTo(2001);
         // Frames are counted only after they are delivered.
-        TestTransport.await(() -> b.traffic().receivedFrames() == 2001);
+        Await.until(() -> b.traffic().receivedFrames() == 2001);
         assertThat(b.traffic().receivedBytes()).isEqualTo(a.traffic().sentBytes());
     }
 
@@ -114,7 +116,7 @@ class GrpcTransportTest {
     @Test
     void flushReachesConnectedPeerWhileAnotherIsDown() throws IOException, InterruptedException {
         TreeMap<ServerId, List<Address>> peers = new TreeMap<>(settingsA.peers());
-        peers.put(TestTransport.id(3), List.of(TestTransport.loopback(TestTransport.freePort())));
+        peers.put(TestTransport.id(3), List.of(TestTransport.loopback(FreePorts.free())));
         a.close();
         TransportSettings withThirdMember =
                 new TransportSettings(
@@ -156,7 +158,7 @@ class GrpcTransportTest {
     void reportsLostConnectionAndReconnects() throws InterruptedException {
         b.close();
         assertThat(a.nextLost()).isEqualTo(TestTransport.id(2));
-        TestTransport.await(() -> a.traffic().activeOut() == 0);
+        Await.until(() -> a.traffic().activeOut() == 0);
         assertThat(a.send(2, TestTransport.heartbeat(1))).isFalse();
         b = new TestTransport(settingsB).start();
         a.awaitConnected();
@@ -179,7 +181,7 @@ class GrpcTransportTest {
             assertThat(a.transport.electionTimeoutMillis(TestTransport.id(2))).isEqualTo(millis);
         }
         b.close();
-        TestTransport.await(() -> a.traffic().activeIn() == 0);
+        Await.until(() -> a.traffic().activeIn() == 0);
         assertThat(a.transport.electionTimeoutMillis(TestTransport.id(2))).isEqualTo(500);
     }
 
@@ -187,7 +189,7 @@ class GrpcTransportTest {
     void countsFramesRejectedByFullInbox() {
         b.full.set(true);
         assertThat(a.send(2, TestTransport.heartbeat(1))).isTrue();
-        TestTransport.await(() -> b.traffic().refusedFrames() == 1);
+        Await.until(() -> b.traffic().refusedFrames() == 1);
         assertThat(b.inbox).isEmpty();
     }
 
@@ -202,10 +204,7 @@ class GrpcTransportTest {
     void startFailureNamesPortInUse() throws IOException {
         TransportSettings same =
                 TestTransport.settings(
-                        2,
-                        settingsA.listen().getFirst().socket().getPort(),
-                        1,
-                        TestTransport.freePort());
+                        2, settingsA.listen().getFirst().socket().getPort(), 1, FreePorts.free());
         try (TestTransport third = new TestTransport(same)) {
             assertThatThrownBy(third::start)
                     .isInstanceOf(UncheckedIOException.class)

@@ -15,6 +15,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.raft.Bytes;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReaderTest;
@@ -62,8 +64,8 @@ class InvalidPeerTrafficTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        int portB = TestTransport.freePort();
-        settingsA = TestTransport.settings(1, TestTransport.freePort(), 2, portB);
+        int portB = FreePorts.free();
+        settingsA = TestTransport.settings(1, FreePorts.free(), 2, portB);
         b.close();
         channel.shutdownNow();
         TransportSettings settingsB =
@@ -234,14 +236,14 @@ class InvalidPeerTrafficTest {
     void newerStreamReplacesHalfOpenOne() {
         CompletableFuture<Status> older = new CompletableFuture<>();
         open(PeerProtocol.FRAMES, hello(), older).request(1);
-        TestTransport.await(() -> b.traffic().activeIn() == 1);
+        Await.until(() -> b.traffic().activeIn() == 1);
         CompletableFuture<Status> newer = new CompletableFuture<>();
         ClientCall<FrameBatch, FrameBatch> call = open(PeerProtocol.FRAMES, hello(), newer);
         Status end = older.orTimeout(20, TimeUnit.SECONDS).join();
         assertThat(end.getCode()).isEqualTo(Status.Code.ABORTED);
         assertThat(b.traffic().activeIn()).isEqualTo(1);
         call.cancel("done", null);
-        TestTransport.await(() -> b.traffic().activeIn() == 0);
+        Await.until(() -> b.traffic().activeIn() == 0);
     }
 
     @Test
@@ -251,14 +253,14 @@ class InvalidPeerTrafficTest {
         // The stream is cut off before the message is parsed.
         assertThat(end.getCode()).isEqualTo(Status.Code.CANCELLED);
         assertThat(b.inbox).isEmpty();
-        TestTransport.await(() -> b.traffic().activeIn() == 0);
+        Await.until(() -> b.traffic().activeIn() == 0);
     }
 
     @Test
     void grpcLogIsLimitedToOneLinePerSecondWithoutStackTrace() {
         LogRecord line = new LogRecord(Level.INFO, "Transport failed");
         line.setThrown(new IOException("x\ny"));
-        TestTransport.await(() -> GrpcLogThrottle.tryPass(line));
+        Await.until(() -> GrpcLogThrottle.tryPass(line));
         assertThat(line.getMessage()).isEqualTo("Transport failed: x?y");
         assertThat(line.getThrown()).isNull();
         long passed =

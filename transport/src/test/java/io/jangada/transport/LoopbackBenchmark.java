@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,8 +32,8 @@ final class LoopbackBenchmark implements Transport.Receiver {
 
     public static void main(String[] arguments) throws IOException {
         PrintStream out = System.out;
-        int portA = TestTransport.freePort();
-        int portB = TestTransport.freePort();
+        int portA = FreePorts.free();
+        int portB = FreePorts.free();
         TransportSettings settingsB = TestTransport.settings(2, portB, 1, portA);
         LoopbackBenchmark load = new LoopbackBenchmark();
         try (TestTransport a =

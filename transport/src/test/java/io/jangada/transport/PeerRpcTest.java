@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +33,8 @@ class PeerRpcTest {
 
     @Test
     void handlerReceivesSenderAndResponds() throws IOException {
-        int first = TestTransport.freePort();
-        int second = TestTransport.freePort();
+        int first = FreePorts.free();
+        int second = FreePorts.free();
         try (TestTransport one =
                         new TestTransport(TestTransport.settings(1, first, 2, second)).start();
                 TestTransport two =
@@ -55,8 +56,8 @@ class PeerRpcTest {
 
     @Test
     void reportsRoundTripTime() throws IOException {
-        int first = TestTransport.freePort();
-        int second = TestTransport.freePort();
+        int first = FreePorts.free();
+        int second = FreePorts.free();
         TestTransport one = new TestTransport(TestTransport.settings(1, first, 2, second));
         CompletableFuture<Long> nanos = new CompletableFuture<>();
         one.transport.setRoundTripListener((peer, took) -> {
@@ -76,10 +77,9 @@ class PeerRpcTest {
 
     @Test
     void requestToUnreachablePeerGetsNoResponse() throws IOException {
-        int first = TestTransport.freePort();
+        int first = FreePorts.free();
         try (TestTransport one =
-                new TestTransport(TestTransport.settings(1, first, 2, TestTransport.freePort()))
-                        .start()) {
+                new TestTransport(TestTransport.settings(1, first, 2, FreePorts.free())).start()) {
             assertThat(ask(one, 2, "x")).isEmpty();
         }
     }

@@ -9,6 +9,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
@@ -55,7 +57,7 @@ final class PeerTlsTest {
     @BeforeEach
     void setUp() throws IOException {
         authority.own().write(folder.resolve("ca.crt"), folder.resolve("ca.key"));
-        port = TestTransport.freePort();
+        port = FreePorts.free();
     }
 
     private static String host(int member) {
@@ -155,7 +157,7 @@ final class PeerTlsTest {
         long startNanos = System.nanoTime();
         try (TestTransport _ = new TestTransport(settings(2, second)).start();
                 TestTransport a = new TestTransport(settings(1, first)).start()) {
-            TestTransport.await(() -> !lines.isEmpty() && a.traffic().failures() >= 9);
+            Await.until(() -> !lines.isEmpty() && a.traffic().failures() >= 9);
         } finally {
             log.setFilter(null);
         }

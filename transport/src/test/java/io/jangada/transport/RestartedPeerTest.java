@@ -2,6 +2,9 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,8 +25,8 @@ class RestartedPeerTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        portA = TestTransport.freePort();
-        portB = TestTransport.freePort();
+        portA = FreePorts.free();
+        portB = FreePorts.free();
     }
 
     private TestTransport start(long self, int port, long peer, int peerPort) throws IOException {
@@ -59,8 +62,8 @@ class RestartedPeerTest {
             original.awaitConnected();
             b.awaitConnected();
             original.lost.clear();
-            try (TestTransport copy = start(1, TestTransport.freePort(), 2, portB)) {
-                TestTransport.await(() -> copy.traffic().failures() >= 10);
+            try (TestTransport copy = start(1, FreePorts.free(), 2, portB)) {
+                Await.until(() -> copy.traffic().failures() >= 10);
 
                 assertThat(copy.traffic().activeOut()).isZero();
             }

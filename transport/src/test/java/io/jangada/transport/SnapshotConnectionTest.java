@@ -7,6 +7,8 @@ import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -26,8 +28,8 @@ class SnapshotConnectionTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        int portB = TestTransport.freePort();
-        settingsA = TestTransport.settings(1, TestTransport.freePort(), 2, portB);
+        int portB = FreePorts.free();
+        settingsA = TestTransport.settings(1, FreePorts.free(), 2, portB);
         settingsB =
                 TestTransport.settings(
                         2, portB, 1, settingsA.listen().getFirst().socket().getPort());
@@ -52,9 +54,9 @@ class SnapshotConnectionTest {
     void deliversChunkRequestsAndChunks() throws InterruptedException {
         try (TestTransport a = new TestTransport(settingsA).start();
                 TestTransport b = new TestTransport(settingsB).start()) {
-            TestTransport.await(() -> a.send(2, chunkRequest(5)));
+            Await.until(() -> a.send(2, chunkRequest(5)));
             assertThat(b.next().frame()).isEqualTo(chunkRequest(5));
-            TestTransport.await(() -> b.send(1, TestTransport.chunk(5, 300_000)));
+            Await.until(() -> b.send(1, TestTransport.chunk(5, 300_000)));
             assertThat(a.next().frame()).isEqualTo(TestTransport.chunk(5, 300_000));
         }
     }
@@ -69,7 +71,7 @@ class SnapshotConnectionTest {
             b.nextStream(ConnectionType.SNAPSHOT);
             assertThat(a.lost).isEmpty();
             assertThat(a.traffic().failures()).isEqualTo(1);
-            TestTransport.await(() -> a.send(2, chunkRequest(1)));
+            Await.until(() -> a.send(2, chunkRequest(1)));
             assertThat(b.next(ConnectionType.SNAPSHOT)).isEqualTo(chunkRequest(1));
             assertThat(a.traffic().activeOut()).isEqualTo(2);
         }
@@ -82,12 +84,12 @@ class SnapshotConnectionTest {
         try (FakePeer b = new FakePeer(settingsB, NONE, EnumSet.of(ConnectionType.SNAPSHOT));
                 TestTransport a = new TestTransport(settingsA).start()) {
             a.awaitConnected();
-            TestTransport.await(() -> a.send(2, TestTransport.chunk(0, 100)));
+            Await.until(() -> a.send(2, TestTransport.chunk(0, 100)));
             assertThat(b.next(ConnectionType.APPEND)).isEqualTo(TestTransport.chunk(0, 100));
             assertThat(a.lost).isEmpty();
             b.upgrade();
             b.nextStream(ConnectionType.SNAPSHOT);
-            TestTransport.await(() -> {
+            Await.until(() -> {
                 a.send(2, TestTransport.chunk(0, 100));
                 return !TestTransport.required(b.received.get(ConnectionType.SNAPSHOT)).isEmpty();
             });

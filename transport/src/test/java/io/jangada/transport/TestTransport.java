@@ -13,6 +13,7 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.testing.Await;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -37,13 +37,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** A transport for tests that collects received frames and keeps incarnations in memory. */
 public final class TestTransport implements Transport.Receiver, Incarnations, AutoCloseable {
-    /** The ports handed out so far, so that none is handed out twice before it is bound. */
-    private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
 
     private static final AtomicLong BOOT_IDS = new AtomicLong();
 
@@ -119,17 +115,6 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
         return new ServerId(value);
     }
 
-    public static int freePort() throws IOException {
-        while (true) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                int port = socket.getLocalPort();
-                if (USED_PORTS.add(port)) {
-                    return port;
-                }
-            }
-        }
-    }
-
     public static Address loopback(int port) {
         return Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
@@ -179,18 +164,8 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
 
     /** Waits until the outbound control and append connections are open. */
     TestTransport awaitConnected() {
-        await(() -> traffic().activeOut() == 2);
+        Await.until(() -> traffic().activeOut() == 2);
         return this;
-    }
-
-    static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("did not happen within 20 s");
-            }
-            LockSupport.parkNanos(100_000);
-        }
     }
 
     static <T> T required(@Nullable T value) {

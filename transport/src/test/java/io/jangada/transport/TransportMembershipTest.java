@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 
@@ -28,7 +30,7 @@ class TransportMembershipTest {
     @BeforeEach
     void choosePorts() throws IOException {
         for (int i = 1; i < ports.length; i++) {
-            ports[i] = TestTransport.freePort();
+            ports[i] = FreePorts.free();
         }
     }
 
@@ -81,7 +83,7 @@ class TransportMembershipTest {
     }
 
     private static void awaitConnected(TestTransport member, int... peers) {
-        TestTransport.await(() -> {
+        Await.until(() -> {
             List<Traffic> traffic = member.transport.traffic();
             boolean same = traffic.size() == peers.length;
             for (int i = 0; same && i < peers.length; i++) {
@@ -134,7 +136,7 @@ class TransportMembershipTest {
                                         usual.initialCluster(),
                                         patient))
                         .start();
-        TestTransport.await(() -> joiner.traffic().failures() >= ConnectionType.values().length);
+        Await.until(() -> joiner.traffic().failures() >= ConnectionType.values().length);
 
         a.transport.members(members(1), 5, members(1, 2));
 
@@ -168,10 +170,10 @@ class TransportMembershipTest {
         assertThat(a.transport.traffic()).isEmpty();
         assertThat(TestTransport.required(b.removed.poll(20, TimeUnit.SECONDS)))
                 .isEqualTo(TestTransport.id(1));
-        TestTransport.await(() -> !b.send(1, TestTransport.heartbeat(9)));
+        Await.until(() -> !b.send(1, TestTransport.heartbeat(9)));
         assertThat(a.inbox).isEmpty();
         assertThat(a.removed).isEmpty();
-        TestTransport.await(() -> b.traffic().activeIn() == 0);
+        Await.until(() -> b.traffic().activeIn() == 0);
     }
 
     /** Its hello proves nothing here: it names a later index, and there is no leader. */
@@ -179,11 +181,11 @@ class TransportMembershipTest {
     void keptRemovedIdIsRefusedWithoutLeader() {
         TestTransport a = start(1, 5, members(1, 2));
         TestTransport c = start(3, 9, members(1, 3));
-        TestTransport.await(() -> c.send(1, TestTransport.heartbeat(1)) && !a.inbox.isEmpty());
+        Await.until(() -> c.send(1, TestTransport.heartbeat(1)) && !a.inbox.isEmpty());
         a.removedIds.add(TestTransport.id(3));
-        TestTransport.await(() -> !c.send(1, TestTransport.heartbeat(2)));
+        Await.until(() -> !c.send(1, TestTransport.heartbeat(2)));
         a.transport.members(members(1, 2), 10, members(1, 2));
-        TestTransport.await(() -> !c.removed.isEmpty());
+        Await.until(() -> !c.removed.isEmpty());
     }
 
     @Test
@@ -195,7 +197,7 @@ class TransportMembershipTest {
         TestTransport c = create(3);
         c.transport.members(members(1), 0, members(1, 3));
         c.start();
-        TestTransport.await(() -> !c.removed.isEmpty());
+        Await.until(() -> !c.removed.isEmpty());
         assertThat(c.send(1, TestTransport.heartbeat(1))).isFalse();
     }
 
@@ -206,7 +208,7 @@ class TransportMembershipTest {
         start(2, 5, members(1, 2));
         awaitConnected(a, 2);
         assertThat(a.send(2, TestTransport.heartbeat(1))).isTrue();
-        TestTransport.await(() -> a.traffic().sentFrames() == 1);
+        Await.until(() -> a.traffic().sentFrames() == 1);
         a.transport.members(members(1), 6, members(1));
         a.transport.members(members(1, 2), 7, members(1, 2));
         assertThat(a.traffic().sentFrames()).isZero();
@@ -217,16 +219,16 @@ class TransportMembershipTest {
         // C was added at index 9. A is still at index 5, and does not know that B is gone.
         TestTransport a = start(1, 5, members(1, 2));
         TestTransport c = start(3, 9, members(1, 3));
-        TestTransport.await(() -> c.send(1, TestTransport.heartbeat(1)));
+        Await.until(() -> c.send(1, TestTransport.heartbeat(1)));
         assertThat(a.next().from()).isEqualTo(TestTransport.id(3));
-        TestTransport.await(() -> a.send(3, TestTransport.heartbeat(2)));
+        Await.until(() -> a.send(3, TestTransport.heartbeat(2)));
         assertThat(c.next().from()).isEqualTo(TestTransport.id(1));
         assertThat(c.removed).isEmpty();
         assertThat(a.incarnations).doesNotContainKey(TestTransport.id(3));
         a.transport.members(members(1, 3), 9, members(1, 3));
         awaitConnected(a, 3);
         // Its incarnation was not recorded while it was provisional.
-        TestTransport.await(() -> a.incarnations.containsKey(TestTransport.id(3)));
+        Await.until(() -> a.incarnations.containsKey(TestTransport.id(3)));
     }
 
     /** Otherwise any server could stop a healthy member by claiming a later configuration. */
@@ -235,9 +237,9 @@ class TransportMembershipTest {
         TestTransport a = start(1, 5, members(1, 2));
         a.transport.leader(TestTransport.id(2));
         TestTransport c = start(3, 9, members(1, 3));
-        TestTransport.await(() -> a.transport.traffic().getLast().activeOut() == 2);
+        Await.until(() -> a.transport.traffic().getLast().activeOut() == 2);
         c.transport.members(members(3), 10, members(3));
-        TestTransport.await(() -> a.transport.traffic().getLast().failures() >= 4);
+        Await.until(() -> a.transport.traffic().getLast().failures() >= 4);
         assertThat(a.removed).isEmpty();
         a.transport.leader(null);
         assertThat(TestTransport.required(a.removed.poll(20, TimeUnit.SECONDS)))
@@ -277,8 +279,8 @@ class TransportMembershipTest {
     void laggingMemberDoesNotReportRemoval() {
         TestTransport a = start(1, 5, members(1, 2));
         TestTransport c = start(3, 5, members(1, 2, 3));
-        TestTransport.await(() -> c.transport.traffic().getFirst().activeIn() == 2);
-        TestTransport.await(() -> c.transport.traffic().getFirst().activeOut() == 2);
+        Await.until(() -> c.transport.traffic().getFirst().activeIn() == 2);
+        Await.until(() -> c.transport.traffic().getFirst().activeOut() == 2);
         assertThat(c.removed).isEmpty();
         assertThat(a.removed).isEmpty();
     }
@@ -347,10 +349,10 @@ class TransportMembershipTest {
         Members before = members(1, 2);
         ports[2] = ports[5];
         TestTransport moved = start(2, 0, members(1, 2));
-        TestTransport.await(() -> moved.send(1, TestTransport.heartbeat(1)));
+        Await.until(() -> moved.send(1, TestTransport.heartbeat(1)));
         assertThat(a.next().from()).isEqualTo(TestTransport.id(2));
         a.transport.leader(TestTransport.id(2));
-        TestTransport.await(() -> a.send(2, TestTransport.heartbeat(2)));
+        Await.until(() -> a.send(2, TestTransport.heartbeat(2)));
         assertThat(moved.next().from()).isEqualTo(TestTransport.id(1));
         a.transport.members(before, 7, before);
         assertThat(moved.send(1, TestTransport.heartbeat(3))).isTrue();

@@ -26,13 +26,14 @@ import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.testing.EtcdProcess.Output;
 import io.jangada.client.testing.FakeLeaseServer;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Hang;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
 import io.jangada.client.testing.FakeSessionCluster;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -390,7 +391,7 @@ final class CommandRunnerTest {
 
     @Test
     void reportsUnreachableEndpointOnce() throws Exception {
-        String endpoint = "127.0.0.1:" + FakeServer.freePort();
+        String endpoint = "127.0.0.1:" + FreePorts.free();
         Output run = run(Map.of("ETCDCTL_ENDPOINTS", endpoint), "--command-timeout=3s", "get", "a");
         assertThat(run.out()).isEmpty();
         assertThat(run.err().lines())

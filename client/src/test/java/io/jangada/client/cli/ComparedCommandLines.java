@@ -1,9 +1,9 @@
 package io.jangada.client.cli;
 
-import static io.jangada.client.testing.EtcdProcess.Invocation.line;
-import static io.jangada.client.testing.EtcdProcess.Invocation.withInput;
+import static io.jangada.client.testing.RealEtcdctl.Invocation.line;
+import static io.jangada.client.testing.RealEtcdctl.Invocation.withInput;
 
-import io.jangada.client.testing.EtcdProcess.Invocation;
+import io.jangada.client.testing.RealEtcdctl.Invocation;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.jangada.client.cli;
 
-import io.jangada.client.testing.EtcdProcess.Invocation;
-import io.jangada.client.testing.EtcdProcess.Output;
+import io.jangada.client.testing.RealEtcdctl.Invocation;
+import io.jangada.client.testing.RealEtcdctl.Output;
 
 import java.util.ArrayList;
 import java.util.Arrays;

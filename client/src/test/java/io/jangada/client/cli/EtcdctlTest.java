@@ -1,17 +1,18 @@
 package io.jangada.client.cli;
 
-import static io.jangada.client.testing.EtcdProcess.Invocation.line;
+import static io.jangada.client.testing.RealEtcdctl.Invocation.line;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.EtcdProcess.Invocation;
-import io.jangada.client.testing.EtcdProcess.Output;
-import io.jangada.client.testing.FakeServer;
+import io.jangada.client.testing.RealEtcdctl;
+import io.jangada.client.testing.RealEtcdctl.Invocation;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,13 +41,14 @@ final class EtcdctlTest {
     @TempDir private Path directory;
 
     @BeforeAll
-    static void requireEtcd() {
-        if (System.getenv("JANGADA_REQUIRE_TOOLS") != null) {
-            assertThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
-        } else if (!EtcdProcess.isInstalled()) {
-            System.out.println("SKIP EtcdctlTest: no etcd or no etcdctl on the PATH");
-        }
-        assumeThat(EtcdProcess.isInstalled()).isTrue();
+    static void requireEtcd() throws Exception {
+        Tools.require("etcd");
+        Tools.require("etcdctl");
+        String version =
+                new ProcessBuilder("etcdctl", "version").start().inputReader().readAllAsString();
+        Tools.require(
+                version.contains("etcdctl version: 3.4."),
+                "the expected bytes are those of etcdctl 3.4, not of " + version);
     }
 
     /** Each program gets its own fresh server, with the same IDs, so that both may write. */
@@ -61,12 +63,12 @@ final class EtcdctlTest {
     }
 
     private void compareOnSeparateServers(List<Invocation> lines) throws Exception {
-        int clientPort = FakeServer.freePort();
-        int peerPort = FakeServer.freePort();
+        int clientPort = FreePorts.free();
+        int peerPort = FreePorts.free();
         List<Output> theirs = new ArrayList<>();
         try (EtcdProcess _ = EtcdProcess.start(newDirectory("theirs"), clientPort, peerPort)) {
             for (Invocation line : lines) {
-                theirs.add(EtcdProcess.etcdctl(directory, clientPort, line));
+                theirs.add(RealEtcdctl.etcdctl(directory, clientPort, line));
             }
         }
         try (EtcdProcess _ = EtcdProcess.start(newDirectory("ours"), clientPort, peerPort)) {
@@ -82,13 +84,13 @@ final class EtcdctlTest {
     /** Commands that change no keys run against one shared server. */
     @Test
     void readOnlyCommandsMatchEtcdctl() throws Exception {
-        int clientPort = FakeServer.freePort();
+        int clientPort = FreePorts.free();
         try (EtcdProcess _ =
-                EtcdProcess.start(newDirectory("both"), clientPort, FakeServer.freePort())) {
+                EtcdProcess.start(newDirectory("both"), clientPort, FreePorts.free())) {
             runOurs(clientPort, line("put", "k", "v"));
             SoftAssertions softly = new SoftAssertions();
             for (Invocation line : ComparedCommandLines.readOnly()) {
-                Output theirs = EtcdProcess.etcdctl(directory, clientPort, line);
+                Output theirs = RealEtcdctl.etcdctl(directory, clientPort, line);
                 compare(softly, line, theirs, runOurs(clientPort, line));
             }
             softly.assertAll();
@@ -98,19 +100,19 @@ final class EtcdctlTest {
     /** etcdctl accepts the snapshot that our client saves from a real etcd. */
     @Test
     void savesSnapshotThatEtcdctlCanRead() throws Exception {
-        int clientPort = FakeServer.freePort();
+        int clientPort = FreePorts.free();
         Path file = directory.resolve("backup.db");
         Path other = directory.resolve("other.db");
         try (EtcdProcess _ =
-                EtcdProcess.start(newDirectory("saved"), clientPort, FakeServer.freePort())) {
+                EtcdProcess.start(newDirectory("saved"), clientPort, FreePorts.free())) {
             runOurs(clientPort, line("put", "k", "v"));
             Invocation save = line("snapshot", "save", file.toString());
-            compare(EtcdProcess.etcdctl(directory, clientPort, save), runOurs(clientPort, save));
+            compare(RealEtcdctl.etcdctl(directory, clientPort, save), runOurs(clientPort, save));
             runOurs(clientPort, line("snapshot", "save", file.toString()));
-            EtcdProcess.etcdctl(directory, clientPort, line("snapshot", "save", other.toString()));
-            Output one = EtcdProcess.etcdctl(directory, clientPort, status(file));
+            RealEtcdctl.etcdctl(directory, clientPort, line("snapshot", "save", other.toString()));
+            Output one = RealEtcdctl.etcdctl(directory, clientPort, status(file));
             assertThat(one.status()).as("%s", one).isZero();
-            assertThat(one).isEqualTo(EtcdProcess.etcdctl(directory, clientPort, status(other)));
+            assertThat(one).isEqualTo(RealEtcdctl.etcdctl(directory, clientPort, status(other)));
         }
     }
 
@@ -126,10 +128,9 @@ final class EtcdctlTest {
     /** The live endpoints are still printed, and the command fails. */
     @Test
     void reportsDeadEndpointLikeEtcdctl() throws Exception {
-        int clientPort = FakeServer.freePort();
-        int dead = FakeServer.freePort();
-        try (EtcdProcess _ =
-                EtcdProcess.start(newDirectory("one"), clientPort, FakeServer.freePort())) {
+        int clientPort = FreePorts.free();
+        int dead = FreePorts.free();
+        try (EtcdProcess _ = EtcdProcess.start(newDirectory("one"), clientPort, FreePorts.free())) {
             SoftAssertions softly = new SoftAssertions();
             for (String subcommand : List.of("status", "health")) {
                 Invocation line =
@@ -139,7 +140,7 @@ final class EtcdctlTest {
                                 "3s",
                                 "endpoint",
                                 subcommand);
-                Output theirs = EtcdProcess.etcdctl(directory, clientPort, line);
+                Output theirs = RealEtcdctl.etcdctl(directory, clientPort, line);
                 compare(softly, line, theirs, runOurs(clientPort, line));
             }
             softly.assertAll();

@@ -1,10 +1,9 @@
 package io.jangada.client.cli;
 
-import static io.jangada.client.testing.EtcdProcess.Invocation.line;
+import static io.jangada.client.testing.RealEtcdctl.Invocation.line;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -18,10 +17,13 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.EtcdProcess.Invocation;
-import io.jangada.client.testing.EtcdProcess.Output;
-import io.jangada.client.testing.FakeServer;
+import io.jangada.client.testing.RealEtcdctl;
+import io.jangada.client.testing.RealEtcdctl.Invocation;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.Await;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -49,14 +51,15 @@ final class WatchAndLeaseTest {
 
     @TempDir private Path directory;
 
-    private final int clientPort = FakeServer.freePort();
-    private final int peerPort = FakeServer.freePort();
+    private final int clientPort = FreePorts.free();
+    private final int peerPort = FreePorts.free();
 
     WatchAndLeaseTest() throws Exception {}
 
     @BeforeAll
     static void requireEtcd() {
-        assumeThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
+        Tools.require("etcd");
+        Tools.require("etcdctl");
     }
 
     private EtcdProcess etcd() throws Exception {
@@ -169,9 +172,7 @@ final class WatchAndLeaseTest {
             client.put(Operation.Put.of("held", "x").lease(lease.id()));
             List<Lease> renewals = new CopyOnWriteArrayList<>();
             try (KeepAlive keepAlive = client.keepAlive(lease.id(), renewals::add)) {
-                while (renewals.size() < 5) {
-                    LockSupport.parkNanos(10_000_000);
-                }
+                Await.until(() -> renewals.size() >= 5);
                 assertThat(client.get("held")).isPresent();
                 assertThat(client.leaseTimeToLive(lease.id(), true).keys()).hasSize(1);
                 assertThat(keepAlive.lost()).isNotDone();
@@ -194,7 +195,7 @@ final class WatchAndLeaseTest {
             String id = "%016x".formatted(client.grantLease(9000).id());
             client.put(Operation.Put.of("b c", "x").lease(Long.parseLong(id, 16)));
             for (Invocation line : ComparedCommandLines.leases(id)) {
-                Output theirs = EtcdProcess.etcdctl(directory, clientPort, line);
+                Output theirs = RealEtcdctl.etcdctl(directory, clientPort, line);
                 Output ours = run(line);
                 assertThat(maskVariableFields(EtcdctlDifference.normalize(line, ours, false)))
                         .as("%s", line)
@@ -225,7 +226,7 @@ final class WatchAndLeaseTest {
             client.delete("k");
             for (String format : List.of("simple", "json", "fields", "protobuf", "table")) {
                 Invocation line = line("watch", "k", "--rev", "2", "--prev-kv", "-w", format);
-                Output theirs = EtcdProcess.etcdctl(directory, clientPort, line, "timeout 1");
+                Output theirs = RealEtcdctl.etcdctl(directory, clientPort, line, "timeout 1");
                 Output ours = runUntilPrinted(line, theirs.out());
                 assertThat(ours.out()).isEqualTo(theirs.out());
             }
@@ -248,7 +249,7 @@ final class WatchAndLeaseTest {
             assertThat(EtcdctlDifference.normalize(late, run(late), false))
                     .isEqualTo(
                             EtcdctlDifference.normalize(
-                                    late, EtcdProcess.etcdctl(directory, clientPort, late), true));
+                                    late, RealEtcdctl.etcdctl(directory, clientPort, late), true));
         }
     }
 
@@ -275,9 +276,7 @@ final class WatchAndLeaseTest {
             LockSupport.parkNanos(5_000_000);
         }
         if (line.has("--")) {
-            while (!Files.exists(directory.resolve("environment"))) {
-                LockSupport.parkNanos(5_000_000);
-            }
+            Await.until(() -> Files.exists(directory.resolve("environment")));
         }
         command.interrupt();
         return ended.get(30, TimeUnit.SECONDS);

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.testing.EtcdProcess.Output;
+import io.jangada.client.testing.RealEtcdctl.Output;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

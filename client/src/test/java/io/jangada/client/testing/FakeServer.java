@@ -28,14 +28,12 @@ import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
@@ -45,8 +43,6 @@ import java.util.function.Function;
  * the requests.
  */
 public final class FakeServer implements AutoCloseable {
-    /** Ports already handed out, which are not reused even if they are still unbound. */
-    private static final Set<Integer> ALLOCATED_PORTS = ConcurrentHashMap.newKeySet();
 
     /** How the server handles every call. */
     public sealed interface Behaviour {
@@ -95,23 +91,11 @@ public final class FakeServer implements AutoCloseable {
     }
 
     public static FakeServer start(Behaviour behaviour) throws IOException {
-        return new FakeServer(freePort(), behaviour);
+        return new FakeServer(FreePorts.free(), behaviour);
     }
 
     public static FakeServer startAt(int port, Behaviour behaviour) throws IOException {
         return new FakeServer(port, behaviour);
-    }
-
-    /** Returns a port that is currently unused. */
-    public static int freePort() throws IOException {
-        while (true) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                int port = socket.getLocalPort();
-                if (ALLOCATED_PORTS.add(port)) {
-                    return port;
-                }
-            }
-        }
     }
 
     public String endpoint() {

@@ -22,6 +22,7 @@ import io.jangada.api.jangadapb.SessionCloseResponse;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.api.jangadapb.SessionOpenRequest;
 import io.jangada.api.jangadapb.SessionOpenResponse;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -78,7 +79,7 @@ public final class FakeSessionCluster implements AutoCloseable {
     }
 
     private String start(boolean dropsHeaders) throws IOException {
-        int port = FakeServer.freePort();
+        int port = FreePorts.free();
         ServerInterceptor headers =
                 new ServerInterceptor() {
                     @Override

@@ -14,6 +14,7 @@ import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.LeaderResponse;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,7 +55,7 @@ public final class FakeWatchServer extends WatchGrpc.WatchImplBase implements Au
         server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(
-                                        InetAddress.getLoopbackAddress(), FakeServer.freePort()))
+                                        InetAddress.getLoopbackAddress(), FreePorts.free()))
                         .addService(this)
                         .addService(auth)
                         .addService(new FakeElectionService())

@@ -13,6 +13,7 @@ import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.SampleData;
 import io.jangada.server.support.ServedState;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,7 @@ final class BackToEtcdTest {
 
     @BeforeAll
     static void requireEtcd() {
-        RealEtcd.assumeInstalled();
+        Tools.require("etcd");
     }
 
     @Test

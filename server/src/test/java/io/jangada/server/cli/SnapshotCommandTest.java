@@ -25,8 +25,8 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RestoredDirectoryCheck;
 import io.jangada.server.support.CommandResult;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -9,7 +9,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.support.CommandResult;
-import io.jangada.server.support.RealEtcd;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -309,7 +309,7 @@ final class ServerConfigTest {
 
     @Test
     void acceptsEveryFlagOfEtcd() throws IOException {
-        RealEtcd.assumeInstalled();
+        Tools.require("etcd");
         Process etcd = new ProcessBuilder("etcd", "--help").redirectErrorStream(true).start();
         String help = new String(etcd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         List<MatchResult> flags =

@@ -9,9 +9,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import io.jangada.raft.Bytes;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
 

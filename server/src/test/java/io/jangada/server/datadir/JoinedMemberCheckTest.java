@@ -8,7 +8,7 @@ import io.jangada.node.Transport;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.GrpcTransport;

@@ -11,8 +11,8 @@ import io.jangada.client.Lease;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.support.CommandResult;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -16,12 +16,12 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.client.Client;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.session.SessionCalls;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.SampleData;
 import io.jangada.server.support.ServedState;
 import io.jangada.server.support.StoreFiles;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -7,8 +7,8 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
 import io.jangada.server.support.CommandResult;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -20,6 +20,7 @@ import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
 import io.jangada.server.support.TestHttpServer;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** gRPC requests on one connection, while the test holds the memory that they need. */
@@ -66,15 +65,7 @@ final class RequestBackpressureTest {
         channel.shutdownNow();
         server.close();
         for (MemoryKind kind : MemoryKind.values()) {
-            await(() -> account.usedBytes(kind) == 0 && account.waiterCount(kind) == 0);
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertThat(end - System.nanoTime()).isPositive();
-            LockSupport.parkNanos(1_000_000);
+            Await.until(() -> account.usedBytes(kind) == 0 && account.waiterCount(kind) == 0);
         }
     }
 
@@ -102,7 +93,7 @@ final class RequestBackpressureTest {
         List<Future<PutResponse>> puts;
         try (var _ = holdAll(MemoryKind.UPLOADS)) {
             puts = IntStream.range(0, 80).mapToObj(_ -> put(100_000)).toList();
-            await(() -> account.usedBytes(MemoryKind.BACKLOG) > 80 * 65_000);
+            Await.until(() -> account.usedBytes(MemoryKind.BACKLOG) > 80 * 65_000);
             assertThat(sizeOf(put(20_000))).isEqualTo(20_000);
             assertThat(puts).noneMatch(Future::isDone);
         }
@@ -117,11 +108,11 @@ final class RequestBackpressureTest {
         Future<PutResponse> next;
         try (var _ = holdAll(kind)) {
             Future<PutResponse> cancelled = put(LARGE);
-            await(() -> account.waiterCount(kind) == 1);
+            Await.until(() -> account.waiterCount(kind) == 1);
             cancelled.cancel(true);
-            await(() -> account.waiterCount(kind) == 0);
+            Await.until(() -> account.waiterCount(kind) == 0);
             next = put(LARGE);
-            await(() -> account.waiterCount(kind) == 1);
+            Await.until(() -> account.waiterCount(kind) == 1);
         }
         assertThat(sizeOf(next)).isEqualTo(LARGE);
     }

@@ -46,9 +46,9 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.DataDirectory;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -23,10 +23,10 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -11,8 +11,8 @@ import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

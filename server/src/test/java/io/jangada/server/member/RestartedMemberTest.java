@@ -19,9 +19,9 @@ import io.jangada.api.health.HealthCheckResponse;
 import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

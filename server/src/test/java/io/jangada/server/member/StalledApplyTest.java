@@ -23,9 +23,9 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

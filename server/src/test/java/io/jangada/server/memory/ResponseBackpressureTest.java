@@ -28,6 +28,7 @@ import io.jangada.server.etcd.session.SessionCalls;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -44,9 +45,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** The test takes a member's memory for large responses, with the overdraft, and gives it back. */
 @Timeout(60)
@@ -82,23 +80,15 @@ final class ResponseBackpressureTest {
     @AfterEach
     void leavesNothingBehind() {
         taken.clear();
-        await(() -> account.usedBytes(MemoryKind.RESPONSES) == 0);
+        Await.until(() -> account.usedBytes(MemoryKind.RESPONSES) == 0);
     }
 
     private void takeMemory() {
         taken.forceResize(account.totalBytes());
     }
 
-    private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - deadlineNanos).as("time past the deadline").isNegative();
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
-
     private static void awaitWaiters(int count) {
-        await(() -> account.waiterCount(MemoryKind.RESPONSES) >= count);
+        Await.until(() -> account.waiterCount(MemoryKind.RESPONSES) >= count);
     }
 
     private static RangeRequest get(String key) {
@@ -163,7 +153,7 @@ final class ResponseBackpressureTest {
                                                                 .setPrevKv(true)))
                                 .addSuccess(RequestOp.newBuilder().setRequestRange(get("r")))
                                 .build());
-        await(() -> write.isDone() || account.waiterCount(MemoryKind.RESPONSES) > 0);
+        Await.until(() -> write.isDone() || account.waiterCount(MemoryKind.RESPONSES) > 0);
         assertThat(account.usedBytes(MemoryKind.RESPONSES) - taken.bytes()).isLessThan(4096);
         compactAll();
         taken.clear();

@@ -16,9 +16,9 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.member.MemberServer;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,5 @@
 package io.jangada.server.support;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Store;
@@ -10,6 +8,7 @@ import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.server.http.EventLoops;
+import io.jangada.testing.Await;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -21,9 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Wraps the engine under a running member's store. A read that could wait for the disk fails on an
@@ -43,11 +40,7 @@ public final class GuardedEngine implements AutoCloseable {
 
     /** Waits until the member's store is on disk, and wraps its engine. */
     public GuardedEngine(TestMember member) throws ReflectiveOperationException {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!member.replica().store().isOnDisk()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> member.replica().store().isOnDisk());
         wrapReaders(member.replica().store(), Collections.newSetFromMap(new IdentityHashMap<>()));
     }
 
@@ -58,11 +51,7 @@ public final class GuardedEngine implements AutoCloseable {
 
     /** Waits until the only pin is the one that the watch thread always holds. */
     public void awaitNoPins() {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!List.copyOf(pinCounts.values()).equals(List.of(1))) {
-            assertThat(System.nanoTime()).as("pins by revision: %s", pinCounts).isLessThan(end);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> List.copyOf(pinCounts.values()).equals(List.of(1)));
     }
 
     @Override

@@ -17,6 +17,8 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.member.MemberServer;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -144,11 +146,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     public void awaitQuorumLost() {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!replica().readiness().isQuorumLost()) {
-            assertThat(System.nanoTime()).as("the time to notice the lost quorum").isLessThan(end);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> replica().readiness().isQuorumLost());
     }
 
     public void awaitReady() {

@@ -2,7 +2,6 @@ package io.jangada.client.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,12 +19,14 @@ import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.args.PicocliParser;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.testing.BackgroundCommand;
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.EtcdProcess.Output;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Hang;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
@@ -99,10 +100,11 @@ final class CheckCommandsTest {
 
     @Test
     void reportsResultsAndDeletesItsKeys() throws Exception {
-        assumeThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
-        int port = FakeServer.freePort();
+        Tools.require("etcd");
+        Tools.require("etcdctl");
+        int port = FreePorts.free();
         String endpoint = "127.0.0.1:" + port;
-        try (EtcdProcess _ = EtcdProcess.start(directory, port, FakeServer.freePort());
+        try (EtcdProcess _ = EtcdProcess.start(directory, port, FreePorts.free());
                 Client client = Client.connect(endpoint)) {
             long before = client.put("other", "x").header().revision();
             WriteLoadGenerator.Plan smallLoad = plan(300, 10, 1_000_000, Duration.ofMinutes(1));

@@ -1,15 +1,15 @@
 package io.jangada.client.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.client.Client;
 import io.jangada.client.testing.BackgroundCommand;
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.EtcdProcess.Output;
-import io.jangada.client.testing.FakeServer;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +31,7 @@ import java.util.List;
 /** Compares {@code watch -i} with etcdctl's, line by line. */
 final class InteractiveWatchCommandTest {
     @TempDir private Path directory;
-    private final int port = FakeServer.freePort();
+    private final int port = FreePorts.free();
     private EtcdProcess etcd;
     private Client client;
 
@@ -39,12 +39,13 @@ final class InteractiveWatchCommandTest {
 
     @BeforeAll
     static void requireEtcd() {
-        assumeThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
+        Tools.require("etcd");
+        Tools.require("etcdctl");
     }
 
     @BeforeEach
     void startEtcdWithHistory() throws Exception {
-        etcd = EtcdProcess.start(directory, port, FakeServer.freePort());
+        etcd = EtcdProcess.start(directory, port, FreePorts.free());
         client = Client.connect("127.0.0.1:" + port);
         client.put("k", "v1");
         client.put("k", "v2");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.testing.BackgroundCommand;
-import io.jangada.client.testing.EtcdProcess.Output;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
+import io.jangada.client.testing.RealEtcdctl.Output;
 
 import org.junit.jupiter.api.Test;
 

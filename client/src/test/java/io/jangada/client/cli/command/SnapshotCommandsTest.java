@@ -19,9 +19,9 @@ import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.Client;
 import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.testing.EtcdProcess.Output;
 import io.jangada.client.testing.FakeAuthService;
-import io.jangada.client.testing.FakeServer;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +61,7 @@ final class SnapshotCommandsTest {
 
     @BeforeEach
     void start() throws IOException {
-        int port = FakeServer.freePort();
+        int port = FreePorts.free();
         server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port))

@@ -1,7 +1,6 @@
 package io.jangada.client.cli.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.grpc.Status;
 import io.jangada.client.Client;
@@ -14,10 +13,12 @@ import io.jangada.client.cli.args.GlobalFlags;
 import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.args.PicocliParser;
 import io.jangada.client.testing.BackgroundCommand;
-import io.jangada.client.testing.EtcdProcess;
-import io.jangada.client.testing.EtcdProcess.Output;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
+import io.jangada.client.testing.RealEtcdctl.Output;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,14 +40,15 @@ final class ClusterMirrorTest {
 
     @TempDir private Path directory;
 
-    private final int port = FakeServer.freePort();
-    private final int peerPort = FakeServer.freePort();
+    private final int port = FreePorts.free();
+    private final int peerPort = FreePorts.free();
 
     ClusterMirrorTest() throws Exception {}
 
     @BeforeAll
     static void requireEtcd() {
-        assumeThat(EtcdProcess.isInstalled()).as("etcd and etcdctl are on the PATH").isTrue();
+        Tools.require("etcd");
+        Tools.require("etcdctl");
     }
 
     private EtcdProcess etcd(String name, int clientPort, int peer) throws Exception {
@@ -162,8 +164,8 @@ final class ClusterMirrorTest {
      */
     @Test
     void losesAndReordersNothingAcrossRestarts() throws Exception {
-        int destinationPort = FakeServer.freePort();
-        int destinationPeerPort = FakeServer.freePort();
+        int destinationPort = FreePorts.free();
+        int destinationPeerPort = FreePorts.free();
         EtcdProcess source = etcd("source", port, peerPort);
         EtcdProcess destination = etcd("destination", destinationPort, destinationPeerPort);
         try (Client from = client(port);
@@ -229,9 +231,9 @@ final class ClusterMirrorTest {
     /** The source's last revision is outside the prefix, so no event shows that it is reached. */
     @Test
     void saysWhatItLeavesOutAndWhenItHasCaughtUp() throws Exception {
-        int otherPort = FakeServer.freePort();
+        int otherPort = FreePorts.free();
         try (EtcdProcess _ = etcd("one", port, peerPort);
-                EtcdProcess _ = etcd("two", otherPort, FakeServer.freePort());
+                EtcdProcess _ = etcd("two", otherPort, FreePorts.free());
                 Client source = client(port);
                 Client destination = client(otherPort)) {
             source.put("a/1", "x");

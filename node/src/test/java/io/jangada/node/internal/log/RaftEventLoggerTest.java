@@ -18,6 +18,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Logger;
 
@@ -204,10 +204,6 @@ final class RaftEventLoggerTest {
     }
 
     private void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + 60 * SECOND;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - deadline).as("the log: %s", lines).isNegative();
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> condition.getAsBoolean());
     }
 }

@@ -10,13 +10,14 @@ import io.jangada.client.MemberStatus;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +48,7 @@ final class BackupIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("etcdctl");
+        Tools.require("etcdctl");
     }
 
     @Test

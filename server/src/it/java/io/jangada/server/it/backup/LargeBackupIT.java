@@ -18,12 +18,12 @@ import io.jangada.server.bbolt.BboltWriter;
 import io.jangada.server.bbolt.BboltWriter.Bucket;
 import io.jangada.server.bbolt.BboltWriter.Entry;
 import io.jangada.server.etcdfile.RevisionKey;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,8 @@ import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,7 +115,7 @@ final class LargeEtcdSnapshotIT {
     }
 
     private Path snapshotOf(Consumer<Client> writes) {
-        TestProcess.require("etcd");
+        Tools.require("etcd");
         List<String> command = new ArrayList<>(List.of("etcd"));
         command.addAll(flags("etcd"));
         Path file = folder.resolve("etcd.db");

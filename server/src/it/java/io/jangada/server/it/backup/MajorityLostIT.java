@@ -10,11 +10,11 @@ import io.jangada.client.Members;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.it.membership.JoiningMember;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

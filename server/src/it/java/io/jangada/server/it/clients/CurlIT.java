@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -73,8 +74,8 @@ final class CurlIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("curl");
-        TestProcess.require("etcd");
+        Tools.require("curl");
+        Tools.require("etcd");
     }
 
     @Test

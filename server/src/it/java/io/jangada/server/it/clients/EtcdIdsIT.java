@@ -3,12 +3,13 @@ package io.jangada.server.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,8 +42,8 @@ final class EtcdIdsIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("etcd");
-        TestProcess.require("etcdctl");
+        Tools.require("etcd");
+        Tools.require("etcdctl");
     }
 
     /** Only the client port differs from the defaults, and IDs do not depend on it. */

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.it.membership.JoiningMember;
 import io.jangada.server.it.membership.LeaderReplacementScenario;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.Etcdctl;
-import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +30,7 @@ final class EtcdctlOperatorIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("etcdctl");
+        Tools.require("etcdctl");
     }
 
     @Test

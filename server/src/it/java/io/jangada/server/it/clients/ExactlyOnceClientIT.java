@@ -7,10 +7,10 @@ import io.jangada.client.Client;
 import io.jangada.client.Compare;
 import io.jangada.client.Operation;
 import io.jangada.client.VersionedStatus;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

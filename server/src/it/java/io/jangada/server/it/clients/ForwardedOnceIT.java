@@ -8,11 +8,11 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.CuttingProxy;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.WriteAudit;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;

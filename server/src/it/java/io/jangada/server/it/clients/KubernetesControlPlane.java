@@ -2,11 +2,11 @@ package io.jangada.server.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,11 +3,12 @@ package io.jangada.server.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Client;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,8 +59,8 @@ final class KubernetesIT {
 
     @BeforeAll
     static void start() throws IOException {
-        TestProcess.assume("kube-apiserver");
-        TestProcess.assume("kubectl");
+        Tools.assume("kube-apiserver");
+        Tools.assume("kubectl");
         kubernetes = new KubernetesControlPlane(folder, CERTIFICATES);
         kubernetes.start(CLUSTER.endpoints());
     }

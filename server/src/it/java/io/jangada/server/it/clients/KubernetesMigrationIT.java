@@ -6,14 +6,15 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import io.jangada.client.Client;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,9 +44,9 @@ final class KubernetesMigrationIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void objectsKeepTheirResourceVersionsAndWatchesResume() throws IOException {
-        TestProcess.require("etcd");
-        TestProcess.assume("kube-apiserver");
-        TestProcess.assume("kubectl");
+        Tools.require("etcd");
+        Tools.assume("kube-apiserver");
+        Tools.assume("kubectl");
         TestCertificates certificates = new TestCertificates(folder).member("db").client("root");
         certificates.trust("ca.crt");
         String endpoint = "127.0.0.1:" + FreePorts.free(1).getFirst();

@@ -7,10 +7,11 @@ import io.jangada.client.KeepAlive;
 import io.jangada.client.Lease;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ final class LeaseIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("etcdctl");
+        Tools.require("etcdctl");
     }
 
     @Test

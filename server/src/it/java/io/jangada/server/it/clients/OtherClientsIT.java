@@ -1,14 +1,14 @@
 package io.jangada.server.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,12 +54,7 @@ final class OtherClientsIT {
      */
     private void fetch(String... command) {
         ExitResult run = TestProcess.run(folder, List.of(command));
-        if (System.getenv("JANGADA_REQUIRE_TOOLS") != null) {
-            assertThat(run.status()).as("%s%n%s", String.join(" ", command), run.out()).isZero();
-        } else if (run.status() != 0) {
-            System.out.println("SKIP " + String.join(" ", command) + ": " + run.out());
-        }
-        assumeThat(run.status()).isZero();
+        Tools.require(run.status() == 0, String.join(" ", command) + ": " + run.out());
     }
 
     @Test

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.client.Users;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.MemberEnvironment;
 import io.jangada.server.it.support.RootShell;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

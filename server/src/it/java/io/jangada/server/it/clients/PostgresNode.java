@@ -2,10 +2,10 @@ package io.jangada.server.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
 

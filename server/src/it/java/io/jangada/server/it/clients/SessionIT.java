@@ -22,9 +22,9 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.server.etcd.session.SessionCalls.Rejection;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.MetricsScraper;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

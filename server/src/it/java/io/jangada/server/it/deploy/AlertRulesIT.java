@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,7 @@ final class AlertRulesIT {
 
     @Test
     void passTheirUnitTests() {
-        TestProcess.require("promtool");
+        Tools.require("promtool");
         ExitResult run = TestProcess.run(folder, List.of("promtool", "test", "rules", "" + TESTS));
         assertThat(run.status()).as(run.out()).isZero();
     }

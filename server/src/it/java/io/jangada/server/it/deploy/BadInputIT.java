@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -8,10 +8,11 @@ import com.google.gson.JsonParser;
 
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.it.deploy.LocalContainers.Container;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,7 @@ final class ComposeIT {
 
     @BeforeAll
     static void assumeCompose() {
-        TestProcess.assume("docker-compose");
+        Tools.assume("docker-compose");
     }
 
     @Test

@@ -11,13 +11,14 @@ import com.google.gson.JsonObject;
 import io.jangada.client.Client;
 import io.jangada.server.it.clients.KubernetesControlPlane;
 import io.jangada.server.it.deploy.LocalContainers.Container;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -82,8 +83,8 @@ final class HelmChartIT {
 
     @BeforeAll
     static void startKubernetes() throws IOException {
-        List.of("kube-apiserver", "kubectl", "helm").forEach(TestProcess::assume);
-        TestProcess.require("curl");
+        List.of("kube-apiserver", "kubectl", "helm").forEach(Tools::assume);
+        Tools.require("curl");
         kubernetes = new KubernetesControlPlane(controlPlaneFolder, CERTIFICATES);
         kubernetes.start(STORE.endpoints());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ final class HelmValuesIT {
 
     @BeforeAll
     static void assumeHelm() {
-        TestProcess.assume("helm");
+        Tools.assume("helm");
     }
 
     @Test

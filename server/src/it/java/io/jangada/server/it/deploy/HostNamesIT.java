@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 import io.jangada.tls.Authority;
 
 import org.junit.jupiter.api.Tag;
@@ -35,8 +36,8 @@ final class HostNamesIT {
 
     @Test
     void membersAndClientsConnectAndTheCommandLineExplainsFailures() throws Exception {
-        TestProcess.require("curl");
-        TestProcess.require("etcdctl");
+        Tools.require("curl");
+        Tools.require("etcdctl");
         Files.writeString(
                 folder.resolve("hosts"),
                 "127.0.0.1 localhost etcd_1 etcd.2b DB.my_net. other_name\n");

@@ -1,11 +1,11 @@
 package io.jangada.server.it.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,10 +35,7 @@ final class Java21IT {
 
     @BeforeAll
     static void requireJava21() throws IOException {
-        if (System.getenv("JANGADA_REQUIRE_TOOLS") == null) {
-            assumeThat(JAVA_21).as("JANGADA_JAVA21_HOME").isNotEmpty();
-        }
-        assertThat(JAVA_21).as("JANGADA_JAVA21_HOME").isNotEmpty();
+        Tools.require(!JAVA_21.isEmpty(), "JANGADA_JAVA21_HOME is not set");
         assertThat(Files.readString(Path.of(JAVA_21, "release"))).contains("JAVA_VERSION=\"21");
     }
 

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Runs the commands of containers as processes of this machine, in place of a container engine.
@@ -55,7 +55,7 @@ final class LocalContainers implements AutoCloseable {
         this.folder = folder;
         Path bin = Files.createDirectories(folder.resolve("bin"));
         for (String program : PROGRAMS) {
-            Files.createSymbolicLink(bin.resolve(program), onPath(program));
+            Files.createSymbolicLink(bin.resolve(program), Tools.find(program).orElseThrow());
         }
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
         Files.writeString(bin.resolve("jangada"), entryPoint());
@@ -80,14 +80,6 @@ final class LocalContainers implements AutoCloseable {
                         JangadaCommand.launcher(),
                         server.getFirst(),
                         String.join("' '", server.subList(1, server.size())));
-    }
-
-    private static Path onPath(String program) {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** Makes {@code name} resolve to the address of {@code host} in all containers. */

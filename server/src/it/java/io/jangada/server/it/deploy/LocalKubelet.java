@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 
 import io.jangada.server.it.clients.KubernetesControlPlane;
 import io.jangada.server.it.deploy.LocalContainers.Container;
-import io.jangada.server.it.support.Await;
+import io.jangada.testing.Await;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -9,11 +9,12 @@ import com.google.gson.JsonParser;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +61,7 @@ final class MonitoringIT {
 
     @Test
     void everyQueryReturnsDataAndKilledMemberRaisesAlerts() throws IOException {
-        TestProcess.require("prometheus");
+        Tools.require("prometheus");
         String launcher = JangadaCommand.launcher().toString();
         TestProcess demo =
                 start("demo", launcher, "demo", "--port=" + demoPort, "--dir=" + folder + "/demo");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.server.it.disk.DamageScenario.Outcome;
 import io.jangada.server.it.disk.DamageScenario.Topology;
 import io.jangada.server.it.support.TestProcess;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ final class DamageMatrixIT {
     }
 
     private void check(Topology topology, List<Cell> cells) throws IOException {
-        TestProcess.require("cc");
+        Tools.require("cc");
         Path library = folder.resolve("bad-sector.so");
         var compiled =
                 TestProcess.run(

@@ -7,9 +7,9 @@ import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Members;
 import io.jangada.server.datadir.CorruptAlarmFile;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.InProcessMember;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import java.io.File;
 import java.io.IOException;

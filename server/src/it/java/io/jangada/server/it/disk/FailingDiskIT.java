@@ -2,7 +2,6 @@ package io.jangada.server.it.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.ClusterHistoryChecker;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.EngineActivity;
@@ -10,6 +9,7 @@ import io.jangada.server.it.support.HistoryClients;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.RandomValues;
 import io.jangada.server.it.support.Strace;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

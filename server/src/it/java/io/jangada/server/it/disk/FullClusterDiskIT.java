@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.CallException;
 import io.jangada.client.KeyValue;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.EngineActivity;
 import io.jangada.server.it.support.Etcdctl;
 import io.jangada.server.it.support.LoopDisks;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.RandomValues;
-import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -82,7 +82,7 @@ final class FullClusterDiskIT {
 
     @Test
     void etcdctlAvoidsAFollowerWhoseDiskIsFull() {
-        TestProcess.require("etcdctl");
+        Tools.require("etcdctl");
         int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
         DISKS.fill(victim, 0);
         Await.until("it rejects writes", () -> !tryPut(victim));

@@ -10,11 +10,12 @@ import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,8 +45,8 @@ final class FullDiskIT {
 
     @BeforeEach
     void mount() throws IOException {
-        TestProcess.require("mkfs.ext4");
-        TestProcess.require("mount");
+        Tools.require("mkfs.ext4");
+        Tools.require("mount");
         Path image = folder.resolve("image");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(404L * MIB);

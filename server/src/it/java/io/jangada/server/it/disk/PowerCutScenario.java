@@ -2,12 +2,12 @@ package io.jangada.server.it.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.ClusterHistoryChecker;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.EngineActivity;
 import io.jangada.server.it.support.HistoryClients;
 import io.jangada.server.it.support.LoopDisks;
+import io.jangada.testing.Await;
 
 import java.time.Duration;
 import java.util.Map;

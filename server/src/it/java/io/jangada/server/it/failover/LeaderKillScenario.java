@@ -2,11 +2,11 @@ package io.jangada.server.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.EngineActivity;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
 
 /**
  * Repeatedly kills and restarts the leader under load, then checks that no acknowledged write is

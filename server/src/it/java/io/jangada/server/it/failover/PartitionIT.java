@@ -3,11 +3,11 @@ package io.jangada.server.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.MemberStatus;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.ClusterHistoryChecker;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.HistoryClients;
 import io.jangada.server.it.support.NetworkNamespaces;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;

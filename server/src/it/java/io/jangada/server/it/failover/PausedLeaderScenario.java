@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.Strace;
 import io.jangada.server.it.support.TestProcess;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Test;
 
@@ -85,7 +86,7 @@ public abstract class PausedLeaderScenario {
      */
     @Test
     void readsAreNotStaleWhenRaftThreadWakesLast() {
-        TestProcess.require("chrt");
+        Tools.require("chrt");
         int leader = cluster.awaitLeader();
         String thread = Long.toString(cluster.member(leader).threadId("raft"));
         List<String> lowestPriority = List.of("chrt", "--idle", "--pid", "0", thread);

@@ -2,13 +2,13 @@ package io.jangada.server.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.HistoryClients;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.NetworkNamespaces;
 import io.jangada.server.it.support.SkewedClocks;
 import io.jangada.server.it.support.Strace;
+import io.jangada.testing.Await;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Users;
 import io.jangada.server.it.security.SecureIT;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -46,7 +47,7 @@ final class UnreadyMemberIT {
 
     @BeforeAll
     static void enableAuthAndReplaceAMember() {
-        TestProcess.require("etcdctl");
+        Tools.require("etcdctl");
         Users users = CLUSTER.client().users();
         users.add("root", "secret");
         users.add("alice", "alice");

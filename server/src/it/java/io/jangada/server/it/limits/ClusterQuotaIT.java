@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Members;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.MetricsScraper;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -12,9 +12,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.MetricsScraper;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

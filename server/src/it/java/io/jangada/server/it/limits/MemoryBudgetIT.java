@@ -8,13 +8,13 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

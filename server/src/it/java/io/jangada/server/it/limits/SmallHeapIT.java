@@ -15,8 +15,8 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -6,12 +6,12 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.MemberStatus;
 import io.jangada.client.Members;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.Strace;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
 
 import java.io.File;
 import java.io.IOException;

@@ -8,10 +8,10 @@ import io.jangada.client.MemberStatus;
 import io.jangada.client.Members;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.jangada.server.it.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.it.support.EndToEndCluster;
-import io.jangada.server.it.support.TestProcess;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,7 @@ final class KilledJoinIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("strace");
+        Tools.require("strace");
     }
 
     @Test

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Members;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

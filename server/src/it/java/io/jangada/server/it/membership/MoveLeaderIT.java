@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.MemberStatus;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,7 @@ final class MoveLeaderIT {
 
     @Test
     void bothCommandLinesFindTheLeader() {
-        TestProcess.require("etcdctl");
+        Tools.require("etcdctl");
         for (String program : List.of(JangadaCommand.launcher().toString(), "etcdctl")) {
             int leader = CLUSTER.awaitLeader();
             int next = EndToEndCluster.others(leader)[0];

@@ -18,9 +18,9 @@ import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.server.admission.RequestCost;
 import io.jangada.server.http.Transfer;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.testing.Await;
 
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.jangada.server.it.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.it.support.Await;
+import io.jangada.testing.Await;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -16,8 +16,8 @@ import io.grpc.stub.BlockingClientCall;
 import io.jangada.server.console.ConsoleRouteTable;
 import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.gateway.GatewayRouteTable;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.monitor.HealthEndpoints;
+import io.jangada.testing.Await;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -19,7 +19,7 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.server.admission.ProposalQueue;
-import io.jangada.server.it.support.Await;
+import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
 

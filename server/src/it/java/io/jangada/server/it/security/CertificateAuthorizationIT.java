@@ -11,11 +11,11 @@ import io.jangada.client.Range;
 import io.jangada.client.Users;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -3,11 +3,12 @@ package io.jangada.server.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Client;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -72,8 +73,8 @@ public final class SecureIT {
 
     @BeforeAll
     static void requireTools() {
-        TestProcess.require("etcdctl");
-        TestProcess.require("curl");
+        Tools.require("etcdctl");
+        Tools.require("curl");
     }
 
     private static TestProcess.ExitResult etcdctl(String name, String... arguments) {

@@ -6,12 +6,12 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.MemberStatus;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.PreviousRelease;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

@@ -3,11 +3,11 @@ package io.jangada.server.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Users;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JsonClient;
 import io.jangada.server.it.support.MemberEnvironment;
 import io.jangada.server.it.support.SkewedClocks;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

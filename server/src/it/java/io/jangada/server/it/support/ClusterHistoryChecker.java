@@ -15,6 +15,7 @@ import io.jangada.sim.history.Request;
 import io.jangada.sim.history.Response;
 import io.jangada.sim.history.RevisionOrderChecker;
 import io.jangada.sim.history.Wgl;
+import io.jangada.testing.Await;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,8 @@ import io.jangada.client.Client;
 import io.jangada.client.MemberStatus;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;

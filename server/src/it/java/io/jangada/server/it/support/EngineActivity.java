@@ -1,5 +1,7 @@
 package io.jangada.server.it.support;
 
+import io.jangada.testing.Await;
+
 /** Makes sure that a fault meets a storage engine that flushes, and a log that is compacted. */
 public final class EngineActivity {
     /** Flags for a flush, a checkpoint and a log compaction every few writes. */

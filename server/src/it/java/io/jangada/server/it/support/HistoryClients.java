@@ -10,6 +10,7 @@ import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.Read;
 import io.jangada.sim.history.Request;
 import io.jangada.sim.history.Response;
+import io.jangada.testing.Await;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.member.MemberSupervisor;
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
 

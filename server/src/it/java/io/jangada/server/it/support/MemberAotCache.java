@@ -1,6 +1,6 @@
 package io.jangada.server.it.support;
 
-import io.jangada.server.support.FreePorts;
+import io.jangada.testing.FreePorts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,7 @@
 package io.jangada.server.it.support;
 
+import io.jangada.testing.Await;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.jangada.server.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.testing.Tools;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,8 +46,8 @@ public enum PreviousRelease {
         }
         Path cache = ROOT.resolve("target").resolve("release-" + commit);
         if (!Files.isDirectory(cache)) {
-            TestProcess.require("git");
-            TestProcess.require("mvn");
+            Tools.require("git");
+            Tools.require("mvn");
             try {
                 build(cache);
             } catch (IOException failure) {

@@ -1,7 +1,8 @@
 package io.jangada.server.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.jangada.testing.Tools;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,7 @@ public final class RootShell implements AutoCloseable {
      */
     public static RootShell open(Path directory, String undo, String... tools) {
         for (String tool : tools) {
-            TestProcess.require(tool);
+            Tools.require(tool);
         }
         requireRoot();
         String script = "trap '' HUP INT TERM\ncat >/dev/null\n" + undo;
@@ -44,12 +45,7 @@ public final class RootShell implements AutoCloseable {
         } catch (IOException noProc) {
             throw new UncheckedIOException(noProc);
         }
-        if (System.getenv("JANGADA_REQUIRE_TOOLS") != null) {
-            assertThat(root).as("the tests run as root").isTrue();
-        } else if (!root) {
-            System.out.println("SKIP only root can do this");
-        }
-        assumeThat(root).isTrue();
+        Tools.require(root, "only root can do this");
     }
 
     /** Runs a script, asserts success and returns its output. */
@@ -70,11 +66,7 @@ public final class RootShell implements AutoCloseable {
     @SuppressWarnings("SystemOut")
     public void runIfAllowed(String script) {
         TestProcess.ExitResult run = tryRun(script);
-        if (run.status() != 0 && System.getenv("JANGADA_REQUIRE_TOOLS") == null) {
-            System.out.println("SKIP this is not allowed here: " + run.out().strip());
-            assumeThat(run.status()).isZero();
-        }
-        assertThat(run.status()).as("%s%n%s", script, run.out()).isZero();
+        Tools.require(run.status() == 0, script + ": " + run.out());
     }
 
     @Override

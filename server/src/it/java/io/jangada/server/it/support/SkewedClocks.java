@@ -1,5 +1,8 @@
 package io.jangada.server.it.support;
 
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,7 +32,7 @@ public final class SkewedClocks implements MemberEnvironment {
 
     @Override
     public void open(Path parent) {
-        TestProcess.require("faketime");
+        Tools.require("faketime");
         directory = parent;
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
             setOffset(i, 0);

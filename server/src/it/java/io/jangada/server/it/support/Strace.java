@@ -1,7 +1,9 @@
 package io.jangada.server.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ public final class Strace {
     }
 
     public static void require() {
-        TestProcess.require("strace");
+        Tools.require("strace");
     }
 
     /**
@@ -33,11 +35,8 @@ public final class Strace {
         command.addAll(List.of(arguments));
         TestProcess program = TestProcess.start(log, command);
         Await.until("strace is attached", () -> isAttachedOrExited(program));
-        if (!program.log().contains("attached") && System.getenv("JANGADA_REQUIRE_TOOLS") == null) {
-            System.out.println("SKIP strace may not attach here: " + program.log().strip());
-            assumeThat(program.isAlive()).isTrue();
-        }
-        assertThat(program.log()).contains("attached");
+        Tools.require(
+                program.log().contains("attached"), "strace may not attach: " + program.log());
         return new Strace(program);
     }
 

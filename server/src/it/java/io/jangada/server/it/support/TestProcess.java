@@ -1,7 +1,8 @@
 package io.jangada.server.it.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.jangada.testing.Await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,27 +68,6 @@ public final class TestProcess implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-    }
-
-    /** Skips the test if a tool is missing, or fails it if {@code JANGADA_REQUIRE_TOOLS} is set. */
-    public static void require(String tool) {
-        if (System.getenv("JANGADA_REQUIRE_TOOLS") != null) {
-            assertThat(isInstalled(tool)).as("%s is on the PATH", tool).isTrue();
-        }
-        assume(tool);
-    }
-
-    /** Skips the test if a tool is missing. For tools that Debian does not package. */
-    public static void assume(String tool) {
-        if (!isInstalled(tool)) {
-            System.out.println("SKIP " + tool + " is not on the PATH");
-        }
-        assumeThat(isInstalled(tool)).isTrue();
-    }
-
-    private static boolean isInstalled(String tool) {
-        return List.of(System.getenv("PATH").split(":")).stream()
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, tool)));
     }
 
     /** Sends a signal by its name, such as {@code STOP}. */

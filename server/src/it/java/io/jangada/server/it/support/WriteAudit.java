@@ -10,6 +10,7 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
+import io.jangada.testing.Await;
 
 import java.util.List;
 import java.util.Map;

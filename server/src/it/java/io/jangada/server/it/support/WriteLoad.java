@@ -2,6 +2,7 @@ package io.jangada.server.it.support;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
+import io.jangada.testing.Await;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,12 +12,12 @@ import io.jangada.client.VersionedStatus;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.state.Version;
 import io.jangada.server.it.membership.JoiningMember;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.PreviousRelease;
 import io.jangada.server.it.support.TestProcess;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

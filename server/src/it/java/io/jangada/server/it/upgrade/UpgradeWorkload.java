@@ -11,10 +11,10 @@ import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
-import io.jangada.server.it.support.Await;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
+import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
 

@@ -29,8 +29,9 @@ import io.jangada.client.Range;
 import io.jangada.server.config.AuthTokenFlag;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,6 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /** {@code --auth-token=jwt}: signed tokens, which no member has to store. */
 @Tag("long")
@@ -203,9 +203,7 @@ final class SignedTokensTest {
     }
 
     private static void awaitLocks(Client root, int count) {
-        while (root.get(Operation.Get.of(Range.prefix("lock/"))).kvs().size() != count) {
-            LockSupport.parkNanos(2_000_000);
-        }
+        Await.until(() -> root.get(Operation.Get.of(Range.prefix("lock/"))).kvs().size() == count);
     }
 
     @Test

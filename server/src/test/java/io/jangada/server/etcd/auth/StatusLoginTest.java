@@ -5,8 +5,8 @@ import static io.jangada.server.etcd.ClientCommandsTest.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.support.CommandResult;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,8 +3,8 @@ package io.jangada.server.etcd.cluster;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.Client;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -24,6 +24,7 @@ import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.api.v3lockpb.LockResponse;
 import io.jangada.api.v3lockpb.UnlockRequest;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
 
@@ -76,9 +77,7 @@ abstract class LockAndElectionContract {
                         .setRangeEnd(key("name0"))
                         .setCountOnly(true)
                         .build();
-        while (KVGrpc.newBlockingStub(channel()).range(all).getCount() != count) {
-            LockSupport.parkNanos(2_000_000);
-        }
+        Await.until(() -> KVGrpc.newBlockingStub(channel()).range(all).getCount() == count);
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.support.FakeCallContext;
+import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,11 +47,9 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Flow control and cleanup of backups and hashes, with a fake client. */
@@ -167,7 +166,7 @@ class BackupSenderTest {
 
         /** Waits for the call to end and returns its status. */
         Status awaitStatus() {
-            await(() -> status != null);
+            Await.until(() -> status != null);
             return Objects.requireNonNull(status);
         }
 
@@ -244,14 +243,6 @@ class BackupSenderTest {
         return client;
     }
 
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "JANGADA"})
     void chargesTheRecordThatItWaitsIn(BackupFormat format) {
@@ -260,7 +251,7 @@ class BackupSenderTest {
         FakeClient client = new FakeClient();
         client.allowed = 2;
         call.runInContext(() -> backups(LONG).send(format, client));
-        await(() -> client.received == 2);
+        Await.until(() -> client.received == 2);
         assertThat(call.memory().bytes()).isGreaterThan(100_000);
         client.cancel();
     }
@@ -269,9 +260,9 @@ class BackupSenderTest {
     @Test
     void producesChunksOnlyWhileClientIsReady() {
         FakeClient client = send(backups(LONG), 3);
-        await(() -> client.received == 3);
+        Await.until(() -> client.received == 3);
         client.allow(2);
-        await(() -> client.received == 5);
+        Await.until(() -> client.received == 5);
         LockSupport.parkNanos(50_000_000);
         assertThat(client.received).isEqualTo(5);
         assertThat(openSnapshots).hasValue(1);
@@ -291,7 +282,7 @@ class BackupSenderTest {
         freeBytes.set(Long.MAX_VALUE);
         memoryBytesMax = 3_000_000;
         FakeClient slow = send(backups(LONG), format, 1);
-        await(() -> slow.received == 1);
+        Await.until(() -> slow.received == 1);
         assertThat(openSnapshots).hasValue(0);
         assertThat(openSpoolFiles()).isOne();
         assertThat(folder).as("what a crash would leave").isEmptyDirectory();
@@ -313,7 +304,7 @@ class BackupSenderTest {
         freeBytes.set(Long.MAX_VALUE);
         memoryBytesMax = 1;
         FakeClient slow = send(backups(LONG), format, 1);
-        await(() -> slow.received == 1);
+        Await.until(() -> slow.received == 1);
         assertThat(openSpoolFiles()).isZero();
         overwriteAndCompact();
         collectGarbage();
@@ -329,10 +320,10 @@ class BackupSenderTest {
         freeBytes.set(Long.MAX_VALUE);
         smallStoreBytes = 1;
         FakeClient client = send(backups(LONG), 1);
-        await(() -> client.received == 1);
+        Await.until(() -> client.received == 1);
         overwriteAndCompact();
         client.allow(1);
-        await(() -> client.received == 2);
+        Await.until(() -> client.received == 2);
         overwriteAndCompact();
         assertThat(client.awaitStatus().getDescription()).contains("on the member's disk");
         assertThat(openSnapshots).hasValue(0);
@@ -342,7 +333,7 @@ class BackupSenderTest {
     void backsUpEngineOnFullDiskUntilHistoryIsCompacted() {
         moveToEngine();
         FakeClient client = send(backups(LONG), 1);
-        await(() -> client.received == 1);
+        Await.until(() -> client.received == 1);
         overwriteAndCompact();
         assertThat(client.awaitStatus().getDescription()).contains("on the member's disk");
     }
@@ -352,9 +343,9 @@ class BackupSenderTest {
         freeBytes.set(Long.MAX_VALUE);
         BackupSender backups = backups(callback -> callback.accept(takeSnapshot()), 1, LONG);
         FakeClient client = send(backups, 1);
-        await(() -> client.received == 1);
+        Await.until(() -> client.received == 1);
         client.cancel();
-        await(() -> send(backups, 1_000).awaitStatus().isOk());
+        Await.until(() -> send(backups, 1_000).awaitStatus().isOk());
         assertThat(openSpoolFiles()).isZero();
     }
 
@@ -362,7 +353,7 @@ class BackupSenderTest {
     void givesUpSpoolWhenTheDiskFills() throws Exception {
         freeBytes.set(Long.MAX_VALUE);
         FakeClient client = send(backups(LONG), 1);
-        await(() -> client.received == 1);
+        Await.until(() -> client.received == 1);
         freeBytes.set(100 << 20);
         assertThat(client.awaitStatus().getDescription()).contains("disk is almost full");
         assertThat(openSpoolFiles()).isZero();
@@ -372,10 +363,10 @@ class BackupSenderTest {
     void abortsUnspooledBackupThatKeepsTooMuchCompactedHistory() {
         memoryBytesMax = 5_000_000;
         FakeClient client = send(backups(LONG), 1);
-        await(() -> client.received == 1);
+        Await.until(() -> client.received == 1);
         overwriteAndCompact();
         client.allow(1);
-        await(() -> client.received == 2);
+        Await.until(() -> client.received == 2);
         overwriteAndCompact();
         assertThat(client.awaitStatus().getDescription())
                 .contains("keeps too much compacted history in memory");
@@ -386,7 +377,7 @@ class BackupSenderTest {
     void abortsUnspooledBackupThatKeepsAReplacedStore() {
         memoryBytesMax = 3_000_000;
         FakeClient client = send(backups(LONG), 1);
-        await(() -> client.received == 1);
+        Await.until(() -> client.received == 1);
         Loader restorer = database.restorer();
         try (Image snapshot = database.snapshot()) {
             for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
@@ -407,10 +398,10 @@ class BackupSenderTest {
     void closesSnapshotWhenClientCancels() {
         BackupSender backups = backups(LONG);
         FakeClient client = send(backups, 3);
-        await(() -> client.received == 3);
+        Await.until(() -> client.received == 3);
         assertThat(openSnapshots).hasValue(1);
         client.cancel();
-        await(() -> openSnapshots.get() == 0);
+        Await.until(() -> openSnapshots.get() == 0);
         for (int i = 0; i < 3; i++) {
             FakeClient next = send(backups, 1_000);
             assertThat(next.awaitStatus()).isEqualTo(Status.OK);
@@ -424,11 +415,11 @@ class BackupSenderTest {
         FakeClient client = send(backups, 3);
         client.cancel();
         snapshotRequests.getFirst().accept(takeSnapshot());
-        await(() -> openSnapshots.get() == 0);
+        Await.until(() -> openSnapshots.get() == 0);
         assertThat(client.received).isZero();
         FakeClient next = send(backups, 3);
         snapshotRequests.getLast().accept(takeSnapshot());
-        await(() -> next.received == 3);
+        Await.until(() -> next.received == 3);
     }
 
     @Test
@@ -449,10 +440,10 @@ class BackupSenderTest {
             LockSupport.parkNanos(100_000_000);
             client.allow(1);
         }
-        await(() -> client.received == 31);
+        Await.until(() -> client.received == 31);
         assertThat(client.status).isNull();
         client.cancel();
-        await(() -> openSnapshots.get() == 0);
+        Await.until(() -> openSnapshots.get() == 0);
     }
 
     /** A slow client keeps the snapshot's memory for as long as it reads. */
@@ -476,9 +467,9 @@ class BackupSenderTest {
         FakeClient third = send(backups, 1);
         assertThat(third.awaitStatus().getDescription()).isEqualTo("etcdserver: too many requests");
         first.cancel();
-        await(() -> openSnapshots.get() == 1);
+        Await.until(() -> openSnapshots.get() == 1);
         FakeClient fourth = send(backups, 1);
-        await(() -> fourth.received == 1);
+        Await.until(() -> fourth.received == 1);
         assertThat(second.status).isNull();
     }
 

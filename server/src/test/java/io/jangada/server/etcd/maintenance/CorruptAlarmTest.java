@@ -27,9 +27,10 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Client;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.raft.Bytes;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.StoreFiles;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,8 +43,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** Tests what two voters whose stores differ show to clients and operators. */
 final class CorruptAlarmTest {
@@ -128,7 +127,7 @@ final class CorruptAlarmTest {
             awaitTrust(StoreTrust.TRUSTED);
             assertThat(root.get("planted")).isPresent();
         }
-        await(() -> Files.notExists(folder.resolve("m0/alarm")));
+        Await.until(() -> Files.notExists(folder.resolve("m0/alarm")));
     }
 
     @Test
@@ -150,7 +149,7 @@ final class CorruptAlarmTest {
         int leases = member.replica().store().leaseCount();
 
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds + 1);
-        await(() -> System.nanoTime() - end > 0);
+        Await.until(() -> System.nanoTime() - end > 0);
 
         assertThat(member.replica().store().leaseCount()).isEqualTo(leases);
     }
@@ -185,19 +184,11 @@ final class CorruptAlarmTest {
     private void raiseAlarms() {
         members.getFirst().replica().proposeEncoded(CHECK, _ -> {});
         awaitTrust(StoreTrust.DISPUTED);
-        await(() -> members.getFirst().replica().corruptMembers().size() == 2);
+        Await.until(() -> members.getFirst().replica().corruptMembers().size() == 2);
     }
 
     private void awaitTrust(StoreTrust trust) {
-        await(() -> members.stream().allMatch(member -> member.replica().trust() == trust));
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("the time waited").isLessThan(end);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until(() -> members.stream().allMatch(member -> member.replica().trust() == trust));
     }
 
     /** Opens a watch, and returns the status with which it ends. */

@@ -23,6 +23,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.client.Client;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,9 +164,7 @@ final class MaintenanceServiceTest {
         try (TestMember member = TestMember.start(directory, "--auto-compaction-retention=500ms")) {
             put(member, "a", 1);
             put(member, "a", 2);
-            while (hashKv(member, 0).getCompactRevision() < 3) {
-                LockSupport.parkNanos(10_000_000);
-            }
+            Await.until(() -> hashKv(member, 0).getCompactRevision() >= 3);
         }
     }
 

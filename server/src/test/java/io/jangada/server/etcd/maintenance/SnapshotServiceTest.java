@@ -16,6 +16,7 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,8 +32,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** The Snapshot call, which streams a backup of a member in this JVM. */
 final class SnapshotServiceTest {
@@ -165,16 +164,8 @@ final class SnapshotServiceTest {
         ManualObserver slow = new ManualObserver();
         MaintenanceGrpc.newStub(member.channel())
                 .snapshot(SnapshotRequest.getDefaultInstance(), slow);
-        await(() -> !slow.responses().isEmpty());
+        Await.until(() -> !slow.responses().isEmpty());
         return slow;
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     /**
@@ -202,7 +193,7 @@ final class SnapshotServiceTest {
         TestMember.assertRejected(
                 this::all, Status.Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
         first.call.join().cancel("enough", null);
-        await(() -> {
+        Await.until(() -> {
             try {
                 return !all().isEmpty();
             } catch (StatusRuntimeException notYet) {

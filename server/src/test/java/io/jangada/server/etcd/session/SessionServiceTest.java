@@ -56,10 +56,10 @@ import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.UnlockRequest;
 import io.jangada.server.etcd.session.SessionCalls.Rejection;
-import io.jangada.server.support.FreePorts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

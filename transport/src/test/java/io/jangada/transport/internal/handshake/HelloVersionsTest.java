@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Metadata;
 import io.jangada.node.VersionSupport;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.wire.Hello;
@@ -30,8 +31,8 @@ class HelloVersionsTest {
     private final HelloExchange calleeHellos;
 
     HelloVersionsTest() throws IOException {
-        int one = TestTransport.freePort();
-        int two = TestTransport.freePort();
+        int one = FreePorts.free();
+        int two = FreePorts.free();
         caller = new TestTransport(TestTransport.settings(1, one, 2, two));
         callee = new TestTransport(TestTransport.settings(2, two, 1, one));
         callerHellos = TestTransport.newHelloExchange(caller.settings, caller);

@@ -2,75 +2,19 @@ package io.jangada.client.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.client.CallException;
-import io.jangada.client.Client;
 import io.jangada.client.cli.text.ByteText;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a real single-member etcd, and the real etcdctl, as child processes. */
-public final class EtcdProcess implements AutoCloseable {
-
-    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
-
-    private final Process process;
-
-    private EtcdProcess(Process process) {
-        this.process = process;
-    }
-
-    /** Whether both programs are on the PATH. */
-    public static boolean isInstalled() {
-        return List.of("etcd", "etcdctl").stream()
-                .allMatch(name ->
-                        List.of(System.getenv("PATH").split(":")).stream()
-                                .anyMatch(folder -> Files.isExecutable(Path.of(folder, name))));
-    }
-
-    /**
-     * Starts etcd and waits until it serves reads. Servers started on the same ports get the same
-     * IDs.
-     */
-    public static EtcdProcess start(Path directory, int clientPort, int peerPort) throws Exception {
-        String client = "http://127.0.0.1:" + clientPort;
-        String peer = "http://127.0.0.1:" + peerPort;
-        Process process =
-                new ProcessBuilder(
-                                "etcd",
-                                "--name",
-                                "one",
-                                "--data-dir",
-                                directory.resolve("data").toString(),
-                                "--listen-client-urls",
-                                client,
-                                "--advertise-client-urls",
-                                client,
-                                "--listen-peer-urls",
-                                peer,
-                                "--initial-advertise-peer-urls",
-                                peer,
-                                "--initial-cluster",
-                                "one=" + peer)
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("log").toFile())
-                        .start();
-        EtcdProcess etcd = new EtcdProcess(process);
-        try (Client probe =
-                Client.builder().endpoints(List.of(client)).timeout(STARTUP_TIMEOUT).build()) {
-            probe.get("nothing");
-            return etcd;
-        } catch (CallException failure) {
-            etcd.close();
-            throw failure;
-        }
-    }
+/** Runs the real etcdctl. */
+public final class RealEtcdctl {
+    private RealEtcdctl() {}
 
     /** Runs etcdctl with exactly these bytes as arguments and standard input. */
     public static Output etcdctl(Path directory, int clientPort, Invocation line) throws Exception {
@@ -106,12 +50,6 @@ public final class EtcdProcess implements AutoCloseable {
 
     private static String read(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1);
-    }
-
-    @Override
-    public void close() {
-        process.destroyForcibly();
-        process.onExit().join();
     }
 
     /** The arguments and standard input of a command, as {@link ByteText}. */

@@ -1,11 +1,11 @@
-package io.jangada.server.it.support;
+package io.jangada.testing;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Polls for conditions in other processes. */
+/** Polls for conditions in other threads and processes. */
 public final class Await {
     /** Generous, because the machine may be busy. Nothing that works takes this long. */
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -14,6 +14,10 @@ public final class Await {
     private static final long SPARING_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private Await() {}
+
+    public static void until(BooleanSupplier condition) {
+        until("the awaited condition", condition);
+    }
 
     public static void until(String description, BooleanSupplier condition) {
         until(description, TIMEOUT, condition);
