@@ -1,9 +1,11 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.ClusterRecord;
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
@@ -55,7 +57,9 @@ final class BackupRestorer {
             report.loadInto(machine, call).requireSound();
         }
         call.throwIfAborted();
-        try (DataDirectory locked = DataDirectory.lock(directory)) {
+        LibraryDirectory locked = new LibraryDirectory(directory);
+        try (locked) {
+            locked.lock();
             requireEmpty(); // A member may have run here since the first check.
             try {
                 write(locked, backup);
@@ -73,7 +77,7 @@ final class BackupRestorer {
         if (!Files.isDirectory(directory)) {
             throw new IOException("cannot restore into " + directory + ": it is not a directory");
         }
-        DataDirectory.requireNoUnfinishedRestore(directory);
+        new LibraryDirectory(directory).requireNoUnfinishedRestore();
         try (Stream<Path> files = Files.list(directory)) {
             if (!files.allMatch(each -> HARMLESS_FILES.contains(each.getFileName().toString()))) {
                 throw new IOException(
@@ -122,11 +126,11 @@ final class BackupRestorer {
         }
     }
 
-    private void write(DataDirectory locked, BackupInfo backup) throws IOException {
+    private void write(LibraryDirectory locked, BackupInfo backup) throws IOException {
         Path marker = directory.resolve(DataDirectory.RESTORING);
         DurableText.write(marker, backup + "\n");
         ClusterRecord record =
-                ClusterRecord.founding(
+                LibraryRecords.founding(
                         settings.cluster(),
                         clusterId(backup),
                         settings.config().self(),
@@ -151,7 +155,7 @@ final class BackupRestorer {
 
     /** Members have the same id only if they start with the same state at the same index. */
     private long clusterId(BackupInfo backup) {
-        return ClusterRecord.digest(
+        return LibraryRecords.digest(
                 "%s %s %d %d %s"
                         .formatted(
                                 settings.cluster(),

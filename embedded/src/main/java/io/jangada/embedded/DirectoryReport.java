@@ -1,7 +1,7 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.ClusterRecord;
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
@@ -144,15 +144,15 @@ public final class DirectoryReport {
 
     private String remedy(Finding finding) {
         String what = finding.what();
-        if (what.endsWith(DataDirectory.UNFINISHED_RESTORE)) {
+        if (what.endsWith(LibraryDirectory.UNFINISHED_RESTORE)) {
             return "delete the directory and restore again";
         }
-        if (what.endsWith(DataDirectory.UNFINISHED_FORCE)) {
+        if (what.endsWith(LibraryDirectory.UNFINISHED_FORCE)) {
             return "repeat that call";
         }
-        if (what.startsWith(DataDirectory.BOOTS + ": both copies are corrupt")) {
+        if (what.startsWith(LibraryDirectory.BOOTS + ": both copies are corrupt")) {
             return "delete %s, start the member, and re-admit it if its peers refuse it"
-                    .formatted(directory.resolve(DataDirectory.BOOTS));
+                    .formatted(directory.resolve(LibraryDirectory.BOOTS));
         }
         if (what.matches("(?s)the snapshot at index \\d+ cannot be loaded: .*")) {
             return "use a version of the application that reads this snapshot";

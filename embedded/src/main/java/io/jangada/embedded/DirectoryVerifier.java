@@ -1,7 +1,8 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.ClusterRecord;
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StateMachine;
@@ -41,7 +42,7 @@ final class DirectoryVerifier {
             List<Finding> findings = new ArrayList<>();
             ClusterRecord record = null;
             try {
-                record = DataDirectory.readRecord(directory);
+                record = new LibraryDirectory(directory).readRecord();
             } catch (IOException unusable) {
                 findings.add(refusal(unusable));
             }
@@ -81,7 +82,7 @@ final class DirectoryVerifier {
 
     static Bytes readCommand(Path directory, long index, BlockingCall call) throws IOException {
         try (Disk disk = openReadOnly(directory, call)) {
-            Inspection storage = inspect(disk, DataDirectory.readRecord(directory));
+            Inspection storage = inspect(disk, new LibraryDirectory(directory).readRecord());
             return new StorageReader(disk, storage).readCommand(index);
         }
     }
@@ -94,7 +95,7 @@ final class DirectoryVerifier {
         }
         Path member = directory.resolve(DataDirectory.MEMBER);
         if (!Files.isDirectory(member)) {
-            DataDirectory.requireNoUnfinishedRestore(directory);
+            new LibraryDirectory(directory).requireNoUnfinishedRestore();
             throw new IOException(
                     "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
                             .formatted(directory, DataDirectory.MEMBER));
@@ -123,7 +124,7 @@ final class DirectoryVerifier {
     }
 
     private static Finding reword(Finding finding) {
-        return new Finding(finding.effect(), DataDirectory.reword(finding.what()));
+        return new Finding(finding.effect(), LibraryDirectory.reword(finding.what()));
     }
 
     private static Finding refusal(IOException cause) {

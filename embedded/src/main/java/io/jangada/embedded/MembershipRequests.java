@@ -1,6 +1,6 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
 import io.jangada.embedded.internal.membership.MembershipChanger;
@@ -98,7 +98,7 @@ final class MembershipRequests {
             case ReadmissionPlan.Ready(var readmission) ->
                     new MembershipChange.Readmit(id, readmission);
             case ReadmissionPlan.Rejected(String reason) ->
-                    throw new RaftException(FailureReason.INVALID, DataDirectory.reword(reason));
+                    throw new RaftException(FailureReason.INVALID, LibraryDirectory.reword(reason));
         };
     }
 

@@ -1,7 +1,7 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.ClusterRecord;
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.Chance;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -44,9 +44,11 @@ final class QuorumRecovery {
 
     /** Returns the new cluster's id. */
     long forceNewCluster(BlockingCall call) throws IOException {
+        LibraryDirectory directory = new LibraryDirectory(path);
         try (Disk readOnly = DirectoryVerifier.openReadOnly(path, call);
-                DataDirectory directory = DataDirectory.lock(path)) {
-            ClusterRecord record = DataDirectory.readRecord(path);
+                directory) {
+            directory.lock();
+            ClusterRecord record = directory.readRecord();
             if (record == null) {
                 throw refusal("it holds no member");
             }
@@ -92,8 +94,8 @@ final class QuorumRecovery {
     /** The directory then has the new id already, and recovery checks the previous one. */
     private static boolean isInterrupted(Inspection storage) {
         return storage.findings().stream()
-                .map(finding -> DataDirectory.reword(finding.what()))
-                .anyMatch(what -> what.endsWith(DataDirectory.UNFINISHED_FORCE));
+                .map(finding -> LibraryDirectory.reword(finding.what()))
+                .anyMatch(what -> what.endsWith(LibraryDirectory.UNFINISHED_FORCE));
     }
 
     private Addresses ownAddress(ClusterRecord record, Inspection storage) throws IOException {
@@ -113,7 +115,7 @@ final class QuorumRecovery {
         return Addresses.NONE.with(self, urls);
     }
 
-    private long force(DataDirectory directory, ClusterRecord record, Members alone)
+    private long force(LibraryDirectory directory, ClusterRecord record, Members alone)
             throws IOException {
         // A random id keeps apart two clusters that were forced from copies of one directory.
         NewCluster cluster = new NewCluster(Chance.system().bits(), latest -> alone);

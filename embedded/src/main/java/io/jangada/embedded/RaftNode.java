@@ -1,7 +1,7 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.CallbackExecutor;
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -13,7 +13,6 @@ import io.jangada.node.boot.BootGuard;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.GrpcTransport;
@@ -27,12 +26,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -65,11 +62,10 @@ public final class RaftNode<R> implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
-    private static final long DRAIN_POLL_NANOS = 1_000_000;
 
     private final ServerId self;
     private final String cluster;
-    private final DataDirectory directory;
+    private final Host<?> host;
     private final BootGuard bootGuard;
     private final CallbackExecutor callbacks;
     private final MemberEvents events;
@@ -86,30 +82,23 @@ public final class RaftNode<R> implements AutoCloseable {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    RaftNode(
-            MemberSettings settings,
-            Config config,
-            DataDirectory directory,
-            Opening.Recovered storage,
-            GrpcTransport transport,
-            StateMachine<R> machine) {
+    RaftNode(MemberSettings settings, Host<?> host, StateMachine<R> machine) throws IOException {
+        Config config = settings.config();
+        GrpcTransport transport = host.transport();
+        long clusterId = host.storage().identity().clusterId();
         this.self = config.self();
         this.cluster = settings.cluster();
-        this.directory = directory;
-        this.bootGuard = Objects.requireNonNull(transport.bootGuard());
+        this.host = host;
+        this.bootGuard = host.bootGuard();
         this.callbacks = new CallbackExecutor("jangada-" + self + "-callback", settings.executor());
         this.events = new MemberEvents(self, callbacks);
         this.gate = new RequestGate(callbacks, this::stopReason);
-        this.node =
-                Node.start(
-                        config,
-                        storage,
-                        machine,
-                        transport,
-                        System::nanoTime,
-                        events,
-                        member -> "",
-                        settings.versions());
+        try {
+            this.node =
+                    host.start(config, machine, transport, events, id -> "", settings.versions());
+        } catch (UncheckedIOException unbound) {
+            throw new IOException(unbound.getMessage(), unbound.getCause());
+        }
         this.stateMachineTimeout = settings.stateMachineTimeout();
         this.closeTimeout = settings.closeTimeout();
         this.urls = settings.urls();
@@ -120,12 +109,7 @@ public final class RaftNode<R> implements AutoCloseable {
         transport.setRequestHandler(transfers::answer);
         this.backups =
                 new BackupSource(
-                        node,
-                        gate,
-                        requestTimeout,
-                        stateMachineTimeout,
-                        cluster,
-                        storage.identity().clusterId());
+                        node, gate, requestTimeout, stateMachineTimeout, cluster, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
         events.awaitInitialState(requestTimeout);
@@ -515,7 +499,7 @@ public final class RaftNode<R> implements AutoCloseable {
                 node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
         var unused = released.whenComplete((none, failure) -> closed.complete(null));
         if (running) {
-            awaitPendingProposals();
+            host.drain();
             node.stop(closeTimeout);
         } else {
             node.close(closeTimeout);
@@ -529,9 +513,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     private void releaseDirectory() {
         try {
-            directory.close();
-        } catch (IOException unclosed) {
-            throw new UncheckedIOException(unclosed);
+            host.close();
         } finally {
             callbacks.shutdown();
         }
@@ -551,15 +533,6 @@ public final class RaftNode<R> implements AutoCloseable {
                     new IOException(
                             "member %d is still closing; its directory stays locked until its threads return"
                                     .formatted(self.value())));
-        }
-    }
-
-    private void awaitPendingProposals() {
-        long startNanos = System.nanoTime();
-        while (node.stats().proposalsPending() > 0
-                && System.nanoTime() - startNanos < electionTimeoutNanos
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
     }
 }

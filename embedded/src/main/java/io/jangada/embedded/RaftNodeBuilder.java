@@ -1,5 +1,7 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -16,6 +18,7 @@ import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -380,21 +383,33 @@ public final class RaftNodeBuilder<R> {
      *     java.io.InterruptedIOException}
      */
     public RaftNode<R> start() throws IOException {
-        requireUnused();
-        return BlockingCall.run("the start", machineTimeout(), this::start);
+        return start(HostEnvironment.system(ShadedPeerSockets::new));
     }
 
-    private RaftNode<R> start(BlockingCall call) throws IOException {
-        MemberStarter starter = new MemberStarter(settings());
-        Closeable acquired = () -> call.release(starter);
-        try (acquired) {
-            starter.open(
-                    machine instanceof DurableStateMachine<R> durable
-                            ? () -> open(durable, call)
-                            : null);
+    RaftNode<R> start(HostEnvironment environment) throws IOException {
+        requireUnused();
+        return BlockingCall.run("the start", machineTimeout(), call -> start(call, environment));
+    }
+
+    private RaftNode<R> start(BlockingCall call, HostEnvironment environment) throws IOException {
+        MemberSettings settings = settings();
+        LibraryBootstrap bootstrap =
+                new LibraryBootstrap(
+                        settings,
+                        machine instanceof DurableStateMachine<R> durable
+                                ? () -> open(durable, call)
+                                : null);
+        Host<IOException> host = bootstrap.newHost(environment);
+        try {
+            bootstrap.open(host);
             call.throwIfAborted();
             started = true; // From here on the state machine may have applied commands.
-            return starter.start(machine);
+            return new RaftNode<>(settings, host, machine);
+        } catch (Throwable failure) {
+            Closeable acquired = () -> call.release(host);
+            try (acquired) {
+                throw failure;
+            }
         }
     }
 

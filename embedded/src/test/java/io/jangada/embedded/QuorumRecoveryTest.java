@@ -3,8 +3,10 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.jangada.embedded.internal.ClusterRecord;
-import io.jangada.embedded.internal.DataDirectory;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Limits;
@@ -110,7 +112,7 @@ final class QuorumRecoveryTest extends ClusterTestBase {
     void refusesASurvivorWithoutData() throws IOException {
         cluster.start(cluster.founder(1, 3));
         cluster.stop(1);
-        String id = Long.toHexString(ClusterRecord.digest("test"));
+        String id = Long.toHexString(LibraryRecords.digest("test"));
         assertThatIOException()
                 .isThrownBy(() -> OfflineTools.forceNewCluster(cluster.directory(1), id, 1))
                 .withMessageContaining("its log is empty");
@@ -188,7 +190,7 @@ final class QuorumRecoveryTest extends ClusterTestBase {
                 (Disk)
                         Proxy.newProxyInstance(
                                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, handler);
-        ClusterRecord record = Objects.requireNonNull(DataDirectory.readRecord(directory));
+        ClusterRecord record = Objects.requireNonNull(new LibraryDirectory(directory).readRecord());
         NewCluster next = new NewCluster(77, _ -> record.initialConfiguration());
         assertThat(
                         Recovery.forceNewCluster(

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.jangada.embedded.internal.DataDirectory;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.storage.Finding;

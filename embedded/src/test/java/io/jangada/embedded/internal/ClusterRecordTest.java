@@ -3,6 +3,7 @@ package io.jangada.embedded.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
@@ -17,35 +18,36 @@ class ClusterRecordTest {
             Addresses.NONE
                     .with(SELF, List.of("https://a:7000"))
                     .with(new ServerId(11), List.of("https://[::1]:7000"));
-    private static final ClusterRecord RECORD = ClusterRecord.founding("bank", SELF, FOUNDERS);
+    private static final ClusterRecord RECORD = LibraryRecords.founding("bank", SELF, FOUNDERS);
 
     @Test
     void survivesEncoding() {
         assertThat(RECORD.initialCluster())
                 .isEqualTo("bank 10=https://a:7000,11=https://[::1]:7000");
-        assertThat(ClusterRecord.decode(RECORD.encode())).isEqualTo(RECORD);
-        ClusterRecord joined = new ClusterRecord("bank", -1, "bank 1=x", SELF, true, FOUNDERS);
-        assertThat(ClusterRecord.decode(joined.encode())).isEqualTo(joined);
+        assertThat(LibraryRecords.decode(LibraryRecords.encode(RECORD))).isEqualTo(RECORD);
+        ClusterRecord joined =
+                ClusterRecord.of("bank", -1, SELF, "bank 1=x", ClusterRecord.Mode.JOINED, FOUNDERS);
+        assertThat(LibraryRecords.decode(LibraryRecords.encode(joined))).isEqualTo(joined);
     }
 
     @Test
     void detectsEveryChangedCharacterAndEveryTruncation() {
-        String text = RECORD.encode().stripTrailing();
+        String text = LibraryRecords.encode(RECORD).stripTrailing();
         for (int at = 0; at < text.length(); at++) {
             String cut = text.substring(0, at);
             String changed = cut + (char) (text.charAt(at) ^ 1) + text.substring(at + 1);
-            assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(cut));
-            assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(changed));
+            assertThatIllegalArgumentException().isThrownBy(() -> LibraryRecords.decode(cut));
+            assertThatIllegalArgumentException().isThrownBy(() -> LibraryRecords.decode(changed));
         }
     }
 
     @Test
     void refusesBlankMemberLineWithAValidChecksum() {
-        List<String> lines = new ArrayList<>(RECORD.encode().lines().toList());
+        List<String> lines = new ArrayList<>(LibraryRecords.encode(RECORD).lines().toList());
         lines.set(lines.size() - 1, " ");
-        String text = String.join("\n", lines) + "\n" + ClusterRecord.checksum(lines);
+        String text = String.join("\n", lines) + "\n" + LibraryRecords.checksum(lines);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(text));
+        assertThatIllegalArgumentException().isThrownBy(() -> LibraryRecords.decode(text));
     }
 
     @Test
@@ -54,10 +56,10 @@ class ClusterRecordTest {
         for (int id = 1; id <= 64; id++) {
             many = many.with(new ServerId(id), List.of("https://" + "h".repeat(200) + ":" + id));
         }
-        String text = ClusterRecord.founding("bank", SELF, many).initialCluster();
+        String text = LibraryRecords.founding("bank", SELF, many).initialCluster();
 
         assertThat(text).startsWith("bank ").hasSizeLessThan(100);
-        assertThat(ClusterRecord.founding("bank", SELF, many.with(SELF, List.of("https://a:1"))))
+        assertThat(LibraryRecords.founding("bank", SELF, many.with(SELF, List.of("https://a:1"))))
                 .extracting(ClusterRecord::initialCluster)
                 .isNotEqualTo(text);
     }

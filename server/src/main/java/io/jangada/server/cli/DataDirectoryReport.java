@@ -1,6 +1,8 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Chance;
 import io.jangada.node.Recording;
@@ -12,10 +14,9 @@ import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.raft.Members;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.ClusterBootstrap;
-import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.DirectoryLayout;
 import io.jangada.server.datadir.ForeignDataCheck;
+import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreInspection;
 import io.jangada.transport.IncarnationFile;
 
@@ -39,7 +40,7 @@ import java.util.stream.Collectors;
  */
 record DataDirectoryReport(
         Path directory,
-        @Nullable ClusterBootstrap bootstrap,
+        @Nullable ClusterRecord bootstrap,
         Inspection storage,
         StoreInspection store,
         @Nullable SnapshotCheck snapshot,
@@ -60,7 +61,7 @@ record DataDirectoryReport(
         ForeignDataCheck.checkOffline(directory);
         requireMemberData(directory);
         List<Finding> findings = new ArrayList<>();
-        ClusterBootstrap birth = readBootstrap(directory, findings);
+        ClusterRecord birth = readBootstrap(directory, findings);
         checkOtherFiles(directory, findings);
         try (Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
             AtomicReference<StoreInspection> opened = new AtomicReference<>(StoreInspection.NONE);
@@ -83,7 +84,7 @@ record DataDirectoryReport(
             reader.checkBoots(findings::add);
             SnapshotCheck snapshot = SnapshotCheck.of(reader, findings::add);
             if (box) {
-                checkBlackBox(directory.resolve(DataDirectory.BLACK_BOX), findings);
+                checkBlackBox(directory.resolve(ServerDirectory.BLACK_BOX), findings);
             }
             return new DataDirectoryReport(directory, birth, storage, store, snapshot, findings);
         } catch (Disk.InUse running) {
@@ -119,7 +120,7 @@ record DataDirectoryReport(
 
     /** Checks the server's small files. */
     private static void checkOtherFiles(Path directory, List<Finding> findings) {
-        if (DataDirectory.hasUnfinishedRestore(directory)) {
+        if (new ServerDirectory(directory).hasUnfinishedRestore()) {
             findings.add(new Finding(Finding.Effect.REFUSED, RecoveryAdvice.UNFINISHED_RESTORE));
         }
         try {
@@ -129,11 +130,10 @@ record DataDirectoryReport(
         }
     }
 
-    private static @Nullable ClusterBootstrap readBootstrap(
-            Path directory, List<Finding> findings) {
+    private static @Nullable ClusterRecord readBootstrap(Path directory, List<Finding> findings) {
         try {
             DirectoryLayout layout = new DirectoryLayout(directory);
-            ClusterBootstrap bootstrap = layout.readBootstrap();
+            ClusterRecord bootstrap = layout.readBootstrap();
             if (layout.isBootstrapDamaged()) {
                 findings.add(
                         new Finding(Finding.Effect.MENDED, "member/cluster: the file is damaged"));
@@ -152,7 +152,7 @@ record DataDirectoryReport(
         }
     }
 
-    static @Nullable Identity expectedIdentity(@Nullable ClusterBootstrap bootstrap) {
+    static @Nullable Identity expectedIdentity(@Nullable ClusterRecord bootstrap) {
         return bootstrap == null
                 ? null
                 : Identity.expected(
@@ -162,7 +162,7 @@ record DataDirectoryReport(
                         bootstrap.initialCluster());
     }
 
-    private static boolean isOnlyMember(@Nullable ClusterBootstrap bootstrap) {
+    private static boolean isOnlyMember(@Nullable ClusterRecord bootstrap) {
         return bootstrap != null && bootstrap.isOnlyMember();
     }
 
@@ -176,8 +176,7 @@ record DataDirectoryReport(
         return hasOtherVoters(storage, bootstrap);
     }
 
-    private static boolean hasOtherVoters(
-            Inspection storage, @Nullable ClusterBootstrap bootstrap) {
+    private static boolean hasOtherVoters(Inspection storage, @Nullable ClusterRecord bootstrap) {
         Members members = storage.members();
         Identity identity = storage.identity();
         if (members == null || members.voters().isEmpty() || storage.hides() || identity == null) {

@@ -1,8 +1,9 @@
 package io.jangada.server.cli;
 
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Finding;
-import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.ServerDirectory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ record RecoveryAdvice(String atNextStart, String action) {
             DataDirectory.RESTORING + ": a restore into the directory was not finished";
 
     /** The start of the finding for a corrupt storage engine. */
-    static final String CORRUPT_STORE = DataDirectory.STORE + ": ";
+    static final String CORRUPT_STORE = ServerDirectory.STORE + ": ";
 
     /** The text of the finding for the engine's file that names its manifest. */
     static final String DAMAGED_CURRENT = "CURRENT: this file of the store is damaged or missing";

@@ -7,7 +7,7 @@ import io.jangada.raft.Output;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Status;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.ServerDirectory;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,7 +50,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartupException {
-        Path box = Files.isDirectory(file) ? file.resolve(DataDirectory.BLACK_BOX) : file;
+        Path box = Files.isDirectory(file) ? file.resolve(ServerDirectory.BLACK_BOX) : file;
         return switch (Recording.read(box)) {
             case Recording.Unusable(String reason) ->
                     throw new StartupException(box + " cannot be replayed: " + reason);

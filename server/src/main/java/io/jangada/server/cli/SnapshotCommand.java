@@ -1,6 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.backup.RestoreSource;
@@ -10,7 +11,6 @@ import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.BackupRestorer;
-import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
 import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
@@ -338,7 +338,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             RestoreReport report = new RestoreReport(restore);
             report.warnings(ServerConfig.DEFAULT_QUOTA_BYTES, space)
                     .forEach(warning -> System.err.println("jangada: warning: " + warning));
-            ClusterBootstrap bootstrap;
+            ClusterRecord bootstrap;
             try (ProgressLine progress = ProgressLine.onStderr()) {
                 bootstrap =
                         restore.run(progress.percentage("restoring " + directory, backup.bytes()));

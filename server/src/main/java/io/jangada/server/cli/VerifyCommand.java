@@ -2,6 +2,7 @@ package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.database.EngineInspection;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
@@ -10,7 +11,6 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.ClusterBootstrap;
 
 import org.jspecify.annotations.Nullable;
 
@@ -183,7 +183,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private static String describe(DataDirectoryReport report, @Nullable Members members) {
-        ClusterBootstrap bootstrap = report.bootstrap();
+        ClusterRecord bootstrap = report.bootstrap();
         Members known =
                 members == null && bootstrap != null ? bootstrap.initialConfiguration() : members;
         if (known == null || known.voters().isEmpty()) {

@@ -3,6 +3,8 @@ package io.jangada.server.datadir;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Chance;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
@@ -68,15 +70,14 @@ public record BackupRestorer(
     }
 
     /** Restores the backup, and reports the number of bytes read so far to {@code onProgress}. */
-    public ClusterBootstrap run(LongConsumer onProgress) throws StartupException {
+    public ClusterRecord run(LongConsumer onProgress) throws StartupException {
         return run(FileDisk::open, onProgress);
     }
 
-    public ClusterBootstrap run(DiskOpener disks, LongConsumer onProgress) throws StartupException {
+    public ClusterRecord run(DiskOpener disks, LongConsumer onProgress) throws StartupException {
         checkEmpty(directory);
         checkClusterVersion();
-        ClusterBootstrap bootstrap =
-                ClusterBootstrap.ofInitialMember(cluster, name, restoreDigest());
+        ClusterRecord bootstrap = ServerRecords.ofInitialMember(cluster, name, restoreDigest());
         Path absolute = directory.toAbsolutePath();
         try {
             FileDisk.create(absolute);
@@ -88,7 +89,7 @@ public record BackupRestorer(
             // A server refuses the directory until this marker is deleted below.
             MirroredText restoring = MirroredText.of(absolute, DataDirectory.RESTORING);
             restoring.write("of " + backup.file() + "\n");
-            bootstrap.write(absolute);
+            new ServerDirectory(absolute).writeRecord(bootstrap);
             long incarnation = Chance.system().bits();
             Seed.bootstrap(
                     disks.open(absolute.resolve(DataDirectory.MEMBER)),
@@ -101,7 +102,7 @@ public record BackupRestorer(
                     ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
                     clusterVersion);
             if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
-                MirroredText.of(absolute, DataDirectory.RESTORED_FOR_ENGINE).write("");
+                MirroredText.of(absolute, ServerDirectory.RESTORED_FOR_ENGINE).write("");
             }
             new EtcdPlaceholders(absolute).write(incarnation);
             restoring.delete();

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.server.config.ExistingData;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.InitialCluster;
@@ -34,12 +35,12 @@ public final class ConfigLoader implements ExistingData {
     public boolean hasMatchingMember(
             Flags flags, Path directory, InitialCluster cluster, List<String> warnings)
             throws StartupException {
-        ClusterBootstrap bootstrap = new DirectoryLayout(directory).readBootstrap();
-        if (bootstrap == null || !bootstrap.matchesFlags(flags)) {
+        ClusterRecord bootstrap = new DirectoryLayout(directory).readBootstrap();
+        if (bootstrap == null || !ServerRecords.matchesFlags(bootstrap, flags)) {
             return false;
         }
         if (flags.isSet(ServerFlags.INITIAL_CLUSTER)
-                && bootstrap.mode() == ClusterBootstrap.Mode.BEGUN
+                && bootstrap.mode() == ClusterRecord.Mode.BEGUN
                 && !cluster.toString().equals(bootstrap.initialCluster())) {
             warnings.add(
                     "--initial-cluster is ignored, because this member was bootstrapped with "

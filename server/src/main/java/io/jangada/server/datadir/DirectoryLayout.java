@@ -1,5 +1,7 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
@@ -48,7 +50,7 @@ public final class DirectoryLayout {
                     DataDirectory.PEERS,
                     RemovalMarker.FILE,
                     CorruptAlarmFile.FILE,
-                    DataDirectory.RESTORED_FOR_ENGINE,
+                    ServerDirectory.RESTORED_FOR_ENGINE,
                     DataDirectory.CLUSTER);
 
     private final Path directory;
@@ -81,10 +83,10 @@ public final class DirectoryLayout {
     }
 
     /** Returns the bootstrap record of {@code member/}, or null if it has none. */
-    public @Nullable ClusterBootstrap readBootstrap() throws StartupException {
+    public @Nullable ClusterRecord readBootstrap() throws StartupException {
         String text = cluster.readOriginal();
-        ClusterBootstrap original =
-                text == null ? null : ClusterBootstrap.parse(cluster.original(), text);
+        ClusterRecord original =
+                text == null ? null : ServerRecords.parse(cluster.original(), text);
         if (original != null && (identity == null || isOfOwnCluster(original))) {
             return original;
         }
@@ -94,12 +96,12 @@ public final class DirectoryLayout {
             return original;
         }
         // An older release that forces a new cluster updates only the mirror.
-        return original == null || isOfOwnCluster(ClusterBootstrap.read(mirror))
-                ? ClusterBootstrap.read(mirror)
+        return original == null || isOfOwnCluster(ServerRecords.read(mirror))
+                ? ServerRecords.read(mirror)
                 : original;
     }
 
-    private boolean isOfOwnCluster(ClusterBootstrap bootstrap) {
+    private boolean isOfOwnCluster(ClusterRecord bootstrap) {
         return identity != null && identity.clusterId() == bootstrap.clusterId();
     }
 
@@ -110,15 +112,15 @@ public final class DirectoryLayout {
 
     /** Returns the store that the next start would open, which need not exist. */
     Path findStore() {
-        Path outer = directory.resolve(DataDirectory.STORE);
-        Path inner = member.resolve(DataDirectory.STORE);
+        Path outer = directory.resolve(ServerDirectory.STORE);
+        Path inner = member.resolve(ServerDirectory.STORE);
         try {
             if (store.hasInnerStore()) {
                 return store.exists() ? outer : inner;
             }
             Path folder = findOuterFiles(selfContained);
             if (folder != null) {
-                return folder.resolve(DataDirectory.STORE);
+                return folder.resolve(ServerDirectory.STORE);
             }
             return store.isPlainDirectory() ? inner : outer;
         } catch (IOException _) {
@@ -189,14 +191,14 @@ public final class DirectoryLayout {
 
     private static boolean mayNameMember(Path bootstrap, Identity identity) {
         try {
-            return ClusterBootstrap.read(bootstrap).memberId().equals(identity.memberId());
+            return ServerRecords.read(bootstrap).memberId().equals(identity.memberId());
         } catch (StartupException _) {
             return Files.exists(bootstrap);
         }
     }
 
     private StoreOwner.Ownership storeOwnership(Path folder) {
-        Path path = folder.resolve(DataDirectory.STORE);
+        Path path = folder.resolve(ServerDirectory.STORE);
         return identity != null && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
                 ? StoreOwner.inspect(path, identity)
                 : StoreOwner.Ownership.UNKNOWN;
@@ -230,7 +232,7 @@ public final class DirectoryLayout {
             if (outerFilesDerived || Files.exists(cluster.mirror())) {
                 clearOuterFiles();
             }
-            move(List.of(DataDirectory.STORE), source, directory);
+            move(List.of(ServerDirectory.STORE), source, directory);
             move(OUTER_FILES, source, directory);
             if (list(source).isEmpty()) {
                 Files.delete(source);
@@ -255,7 +257,7 @@ public final class DirectoryLayout {
             setAside(OUTER_FILES);
         }
         boolean deleted =
-                store.exists() && Files.deleteIfExists(directory.resolve(DataDirectory.STORE));
+                store.exists() && Files.deleteIfExists(directory.resolve(ServerDirectory.STORE));
         for (String name : OUTER_FILES) {
             deleted |= Files.deleteIfExists(directory.resolve(name));
         }
@@ -272,7 +274,7 @@ public final class DirectoryLayout {
         Path staging = directory.resolve(REPLACING);
         FileDisk.create(staging.toAbsolutePath());
         if (store.isPlainDirectory()) {
-            move(List.of(DataDirectory.STORE), directory, staging);
+            move(List.of(ServerDirectory.STORE), directory, staging);
         }
         move(files, directory, staging);
         int number = 1;
@@ -325,7 +327,7 @@ public final class DirectoryLayout {
                                     && (OUTER_FILES.contains(name)
                                             || name.equals(INCARNATION)
                                             || name.startsWith(REPLACED)
-                                            || (name.equals(DataDirectory.STORE)
+                                            || (name.equals(ServerDirectory.STORE)
                                                     && isStoreRemovable)));
         }
     }

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -53,7 +54,7 @@ final class EtcdPlaceholders {
     /** Refuses a directory whose placeholders were treated as its data. Changes nothing. */
     void check() throws StartupException {
         String walText = MirroredText.tryRead(wal);
-        if (!DataDirectory.hasMember(directory)) {
+        if (!ServerDirectory.hasMember(directory)) {
             if (walText != null && Files.notExists(record)) {
                 throw new StartupException(
                         ("%s has wal, but no data: unlike etcd's, wal and snap are only"

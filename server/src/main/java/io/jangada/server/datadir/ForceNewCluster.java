@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.Chance;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.raft.Malformed;
@@ -26,7 +27,7 @@ final class ForceNewCluster {
     /**
      * The cluster ID is random, so that two clusters forced from copies of one directory differ.
      */
-    static NewCluster of(ClusterBootstrap bootstrap, ServerConfig config) {
+    static NewCluster of(ClusterRecord bootstrap, ServerConfig config) {
         return new NewCluster(
                 Chance.system().bits(),
                 latest -> members(bootstrap.memberId(), peerUrls(bootstrap, config, latest)));
@@ -43,7 +44,7 @@ final class ForceNewCluster {
 
     /** The member's peer URLs in the latest configuration, or else those of the flags. */
     static List<String> peerUrls(
-            ClusterBootstrap bootstrap, ServerConfig config, @Nullable Members latest) {
+            ClusterRecord bootstrap, ServerConfig config, @Nullable Members latest) {
         TreeMap<ServerId, List<String>> known = new TreeMap<>(bootstrap.addresses().urls());
         if (latest != null) {
             try {

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;

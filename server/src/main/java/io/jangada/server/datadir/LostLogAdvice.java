@@ -1,5 +1,8 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
+
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -17,7 +20,7 @@ final class LostLogAdvice {
     private LostLogAdvice() {}
 
     /** Returns any other reason for a refused start unchanged. */
-    static String append(String reason, Path directory, ClusterBootstrap bootstrap) {
+    static String append(String reason, Path directory, ClusterRecord bootstrap) {
         if (!LOSS.matcher(reason).matches()) {
             return reason;
         }

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 

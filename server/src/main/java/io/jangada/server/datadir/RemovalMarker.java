@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.Stop;
 import io.jangada.node.storage.DurableText;
 import io.jangada.server.config.StartupException;
@@ -23,18 +24,18 @@ public final class RemovalMarker implements Stop {
     private static final System.Logger LOG = System.getLogger(RemovalMarker.class.getName());
 
     private final Path file;
-    private final ClusterBootstrap bootstrap;
+    private final ClusterRecord bootstrap;
     private final Stop next;
 
     /** Writes the marker before it passes a removal on to {@code next}. */
-    public RemovalMarker(Path directory, ClusterBootstrap bootstrap, Stop next) {
+    public RemovalMarker(Path directory, ClusterRecord bootstrap, Stop next) {
         this.file = directory.resolve(FILE);
         this.bootstrap = bootstrap;
         this.next = next;
     }
 
     /** Throws if an earlier run recorded the removal of this member. */
-    static void check(Path directory, ClusterBootstrap bootstrap) throws StartupException {
+    static void check(Path directory, ClusterRecord bootstrap) throws StartupException {
         Path file = directory.resolve(FILE);
         try {
             if (Files.exists(file) && Files.readAllLines(file).equals(List.of(text(bootstrap)))) {
@@ -47,7 +48,7 @@ public final class RemovalMarker implements Stop {
         }
     }
 
-    private static String text(ClusterBootstrap bootstrap) {
+    private static String text(ClusterRecord bootstrap) {
         return "member %s was removed from cluster %x"
                 .formatted(bootstrap.memberId(), bootstrap.clusterId());
     }

@@ -1,15 +1,13 @@
 package io.jangada.server.datadir;
 
-import io.jangada.node.storage.Manifest;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Members;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 
 /**
  * Compares a restored data directory with the flags of the server that starts on it. Operators
@@ -26,19 +24,19 @@ public final class RestoredDirectoryCheck {
      * Whether the server may start although its flags would give it other ids. In a cluster of
      * several members, another name means that the directories were mixed up.
      */
-    static boolean accepts(ClusterBootstrap bootstrap, ServerConfig config) {
+    static boolean accepts(ClusterRecord bootstrap, ServerConfig config) {
         return !bootstrap.restoreDigest().isEmpty()
                 && (bootstrap.isOnlyMember()
                         || config.name().equals(bootstrap.names().get(bootstrap.memberId())));
     }
 
     public static List<String> warnings(
-            ClusterBootstrap bootstrap, ServerConfig config, Opening.Recovered storage) {
+            ClusterRecord bootstrap, ServerConfig config, Opening.Recovered storage) {
         List<String> warnings = new ArrayList<>();
         if (bootstrap.restoreDigest().isEmpty()) {
             return warnings;
         }
-        Members members = latestMembers(bootstrap, storage);
+        Members members = bootstrap.latestMembers(storage);
         int listed = config.cluster().peerUrls().size();
         if (members.all().size() == 1 && listed > 1) {
             warnings.add(
@@ -61,16 +59,5 @@ public final class RestoredDirectoryCheck {
                                     MemberUrl.join(config.advertisePeerUrls())));
         }
         return warnings;
-    }
-
-    private static Members latestMembers(ClusterBootstrap bootstrap, Opening.Recovered storage) {
-        SortedMap<Long, Members> logged = storage.log().configurations();
-        if (!logged.isEmpty()) {
-            return logged.lastEntry().getValue();
-        }
-        Manifest snapshot = storage.snapshot();
-        return snapshot == null
-                ? bootstrap.initialConfiguration()
-                : Payload.members(snapshot.members());
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.database.DurableDatabase;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.storage.Disk;
@@ -82,7 +83,7 @@ public final class StoreDirectory implements AutoCloseable {
         MemoryBudget budget = MemoryBudget.current();
         this.config = config;
         this.corruption = corruption;
-        this.path = config.dataDir().resolve(DataDirectory.STORE);
+        this.path = config.dataDir().resolve(ServerDirectory.STORE);
         this.engines = RocksDbDirectory.of(path, budget.engineBytes());
         this.database =
                 new DurableDatabase(
@@ -114,9 +115,9 @@ public final class StoreDirectory implements AutoCloseable {
         try {
             return Stream.of(dataDir.resolve(DataDirectory.MEMBER), dataDir)
                     .anyMatch(folder ->
-                            RocksDbDirectory.hasActiveEngine(folder.resolve(DataDirectory.STORE))
+                            RocksDbDirectory.hasActiveEngine(folder.resolve(ServerDirectory.STORE))
                                     || Files.exists(
-                                            folder.resolve(DataDirectory.RESTORED_FOR_ENGINE)));
+                                            folder.resolve(ServerDirectory.RESTORED_FOR_ENGINE)));
         } catch (EngineException _) {
             return true; // Opening the directory reports the error.
         }
@@ -124,7 +125,7 @@ public final class StoreDirectory implements AutoCloseable {
 
     /** Whether {@code dataDir} holds a corrupt engine that was set aside. */
     public static boolean hasSetAside(Path dataDir) {
-        return Files.exists(dataDir.resolve(DataDirectory.STORE).resolve(SET_ASIDE));
+        return Files.exists(dataDir.resolve(ServerDirectory.STORE).resolve(SET_ASIDE));
     }
 
     public DurableDatabase database() {

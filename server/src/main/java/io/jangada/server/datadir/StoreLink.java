@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.server.config.StartupException;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class StoreLink {
     private static final System.Logger LOG = System.getLogger(StoreLink.class.getName());
-    private static final Path TARGET = Path.of(DataDirectory.MEMBER, DataDirectory.STORE);
+    private static final Path TARGET = Path.of(DataDirectory.MEMBER, ServerDirectory.STORE);
 
     private final Path directory;
     private final Path outer;
@@ -28,7 +29,7 @@ final class StoreLink {
 
     StoreLink(Path dataDir) {
         this.directory = dataDir;
-        this.outer = dataDir.resolve(DataDirectory.STORE);
+        this.outer = dataDir.resolve(ServerDirectory.STORE);
         this.inner = dataDir.resolve(TARGET);
     }
 

@@ -3,7 +3,7 @@ package io.jangada.server.member;
 import io.jangada.kv.Store;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.memory.HeapSizing;
@@ -90,7 +90,7 @@ public final class MemberHeap {
      */
     private boolean startsInMemory() {
         Path data = config.dataDir();
-        if (!DataDirectory.hasMember(data)) {
+        if (!ServerDirectory.hasMember(data)) {
             return config.maxClusterVersion() == ClusterVersion.INITIAL;
         }
         if (StoreDirectory.isOnDisk(data)) {

@@ -1,24 +1,23 @@
 package io.jangada.server.member;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.kv.Result;
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Stop;
-import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.Standing;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.ClusterBootstrap;
-import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RemovalMarker;
+import io.jangada.server.datadir.ServerBootstrap;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.MemberChangeValidator;
@@ -27,12 +26,17 @@ import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.Version;
+import io.jangada.server.http.FileDescriptorBudget;
+import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.monitor.PeerMetrics;
+import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;
+import io.jangada.transport.Address;
 import io.jangada.transport.GrpcTransport;
+import io.jangada.transport.TransportLimits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,19 +44,16 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Wires and runs one member. It starts the data directory first, then the Raft node with its peer
- * transport, then the client frontend. It stops them in reverse order, after transferring
- * leadership.
+ * Runs etcd's services on a {@link Host}. It opens the host first, then starts the Raft node on it,
+ * then the client frontend. It stops them in reverse order, after transferring leadership.
  */
 public final class MemberServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberServer.class.getName());
@@ -60,7 +61,7 @@ public final class MemberServer implements AutoCloseable {
     /** The member's own commands are not requests, so a low request limit must not reject them. */
     private static final int NODE_COMMAND_BYTES_MIN = 4 << 20;
 
-    private final ServerConfig config;
+    private final Host<?> host;
     private final StoreDirectory store;
     private final boolean snapshotLost;
     private final Node<Result> node;
@@ -69,65 +70,37 @@ public final class MemberServer implements AutoCloseable {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private MemberServer(
-            ServerConfig config,
-            StoreDirectory store,
-            boolean snapshotLost,
-            Node<Result> node,
-            Replica replica,
-            MemberServices services) {
-        this.config = config;
+    private MemberServer(ServerConfig config, Stop stop, StoreDirectory store, Host<?> host)
+            throws StartupException {
+        this.host = host;
         this.store = store;
-        this.snapshotLost = snapshotLost;
-        this.node = node;
-        this.replica = replica;
-        this.services = services;
-    }
-
-    /**
-     * Starts a member. It accepts client connections on return; {@link #awaitReady} waits until it
-     * can serve them.
-     */
-    public static MemberServer start(ServerConfig config, Stop stop) throws StartupException {
-        return start(config, stop, new StoreDirectory(config, null));
-    }
-
-    /** Starts a member that owns {@code store}. */
-    static MemberServer start(ServerConfig config, Stop stop, StoreDirectory store)
-            throws StartupException {
-        try {
-            return start(config, stop, store, DataDirectory.open(config, store));
-        } catch (StartupException | RuntimeException failed) {
-            store.close();
-            throw failed;
-        }
-    }
-
-    private static MemberServer start(
-            ServerConfig config, Stop stop, StoreDirectory store, DataDirectory data)
-            throws StartupException {
+        this.snapshotLost = host.storage().isLost();
         MemoryAccount memory = MemoryAccount.of(MemoryBudget.current());
-        MemberAttributes attributes = new MemberAttributes(data.bootstrap().names());
+        MemberAttributes attributes = new MemberAttributes(host.record().names());
         PeerEndpoints peerEndpoints =
-                new PeerEndpoints(data.storage().identity().clusterId(), memory);
-        GrpcTransport transport = PeerTransports.create(config, data, peerEndpoints);
-        transport.markAddedAt(data.addedAtIndex());
-        io.jangada.node.Config nodeConfig = nodeConfig(config, data, attributes);
+                new PeerEndpoints(host.storage().identity().clusterId(), memory);
+        GrpcTransport transport = connect(config, host, peerEndpoints);
+
+        Config nodeConfig = nodeConfig(config, host, attributes);
         MemberState state =
                 MemberState.create(
-                        config, store, memory, attributes, data.storage(), System::nanoTime);
+                        config,
+                        store,
+                        memory,
+                        attributes,
+                        host.storage(),
+                        host.environment().clock());
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
-        Stop removalMarker = new RemovalMarker(config.dataDir(), data.bootstrap(), stop);
-        StartSummary.log(config, data.storage(), state.quota().ownBytes());
-        Node<Result> node =
-                node(config, nodeConfig, data, state.machine(), timed, removalMarker, attributes);
+        Stop removalMarker = new RemovalMarker(config.dataDir(), host.record(), stop);
+        StartSummary.log(config, host.storage(), state.quota().ownBytes());
+        node = node(config, nodeConfig, host, state.machine(), timed, removalMarker, attributes);
         node.setScrubPolicy(
                 new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
         MemberView memberView =
-                new MemberView(node::members, attributes, data.bootstrap().addresses());
+                new MemberView(node::members, attributes, host.record().addresses());
         peerEndpoints.readMembersFrom(memberView);
-        BiPredicate<ServerId, Long> connected = PeerTransports.connectedSince(transport);
-        Replica replica = state.attach(config, node, memberView, connected);
+        BiPredicate<ServerId, Long> connected = connectedSince(transport);
+        replica = state.attach(config, node, memberView, connected);
         MemberChangeValidator rules =
                 new MemberChangeValidator(
                         memberView,
@@ -144,25 +117,67 @@ public final class MemberServer implements AutoCloseable {
                         transport,
                         new PeerMetrics(replica.self(), transport, timed),
                         reconfiguring,
-                        data.bootGuard());
+                        host.bootGuard());
+        services = new MemberServices(config, state, replica, raft, stop);
+    }
+
+    /**
+     * Starts a member. It accepts client connections on return; {@link #awaitReady} waits until it
+     * can serve them.
+     */
+    public static MemberServer start(ServerConfig config, Stop stop) throws StartupException {
+        return start(config, stop, new StoreDirectory(config, null));
+    }
+
+    /** Starts a member that owns {@code store}. */
+    static MemberServer start(ServerConfig config, Stop stop, StoreDirectory store)
+            throws StartupException {
         try {
-            MemberServices services = new MemberServices(config, state, replica, raft, stop);
-            return new MemberServer(
-                    config, store, data.storage().isLost(), node, replica, services);
-        } catch (StartupException refused) {
-            node.close();
-            throw refused;
+            Host<?> host = ServerBootstrap.open(config, store);
+            try {
+                return new MemberServer(config, stop, store, host);
+            } catch (StartupException | RuntimeException failed) {
+                try (host) {
+                    throw failed;
+                }
+            }
+        } catch (StartupException | RuntimeException failed) {
+            store.close();
+            throw failed;
         }
     }
 
-    private static io.jangada.node.Config nodeConfig(
-            ServerConfig config, DataDirectory data, MemberAttributes attributes) {
-        ClusterBootstrap bootstrap = data.bootstrap();
+    private static GrpcTransport connect(ServerConfig config, Host<?> host, PeerEndpoints endpoints)
+            throws StartupException {
+        ServerTlsConfigurer.ignoreServerNames();
+        List<Address> listen = new ArrayList<>();
+        for (MemberUrl url : config.listenPeerUrls()) {
+            listen.add(url.prepareToListen("listen-peer-urls"));
+        }
+        TransportLimits limits =
+                NodeLimits.fit(TransportLimits.DEFAULT, MemoryBudget.current())
+                        .withConnections(FileDescriptorBudget.peerConnectionsMax());
+        String initialCluster = host.storage().identity().initialCluster();
+        return host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
+    }
+
+    /**
+     * Returns a test for whether a peer has been connected ever since a {@link System#nanoTime}
+     * value.
+     */
+    private static BiPredicate<ServerId, Long> connectedSince(GrpcTransport transport) {
+        return (member, since) ->
+                transport.traffic().stream()
+                        .filter(traffic -> traffic.peer().equals(member))
+                        .anyMatch(traffic -> traffic.isConnectedSince(since));
+    }
+
+    private static Config nodeConfig(
+            ServerConfig config, Host<?> host, MemberAttributes attributes) {
+        ClusterRecord bootstrap = host.record();
         Settings core = Settings.of(config.heartbeatMillis(), config.electionMillis());
-        io.jangada.node.Config defaults =
-                io.jangada.node.Config.of(
-                        bootstrap.memberId(), bootstrap.initialConfiguration(), core);
-        return NodeLimits.fit(defaults, MemoryBudget.current(), data.memberCount())
+        Config defaults = Config.of(bootstrap.memberId(), bootstrap.initialConfiguration(), core);
+        return NodeLimits.fit(defaults, MemoryBudget.current(), host.memberCount())
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);
@@ -170,21 +185,19 @@ public final class MemberServer implements AutoCloseable {
 
     private static Node<Result> node(
             ServerConfig config,
-            io.jangada.node.Config nodeConfig,
-            DataDirectory data,
+            Config nodeConfig,
+            Host<?> host,
             ServerStateMachine machine,
             Transport transport,
             Stop stop,
             MemberAttributes attributes)
             throws StartupException {
-        Opening.Recovered storage = data.storage();
+
         try {
-            return Node.start(
+            return host.start(
                     nodeConfig,
-                    storage,
                     machine,
                     transport,
-                    System::nanoTime,
                     stop,
                     attributes::name,
                     VersionSupport.of(Version.JANGADA, config.maxClusterVersion()));
@@ -258,7 +271,7 @@ public final class MemberServer implements AutoCloseable {
         }
         services.announceStop();
         transferLeadership();
-        try (node) {
+        try (host) {
             services.close();
             store.prepareClose();
         } finally {
@@ -269,21 +282,13 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private void transferLeadership() {
-        if (replica.status().role() != Standing.LEADER || node.members().voters().size() == 1) {
-            return;
+        String election = "; the other members will elect a leader";
+        switch (host.handOver()) {
+            case NOT_NEEDED -> {}
+            case TRANSFERRED -> LOG.log(Level.INFO, "transferred leadership before stopping");
+            case FAILED -> LOG.log(Level.INFO, "no member could take over leadership" + election);
+            case TIMED_OUT, INTERRUPTED ->
+                    LOG.log(Level.INFO, "the leadership transfer timed out" + election);
         }
-        String message = "transferred leadership before stopping";
-        try {
-            TransferOutcome outcome =
-                    replica.transfer(null).get(2L * config.electionMillis(), TimeUnit.MILLISECONDS);
-            if (!(outcome instanceof TransferOutcome.Transferred)) {
-                message =
-                        "no member could take over leadership; the other members will elect a"
-                                + " leader";
-            }
-        } catch (InterruptedException | ExecutionException | TimeoutException late) {
-            message = "the leadership transfer timed out; the other members will elect a leader";
-        }
-        LOG.log(Level.INFO, message);
     }
 }

@@ -13,7 +13,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.PeerReports;
-import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
@@ -145,7 +145,7 @@ final class MemberServices implements AutoCloseable {
                 new BackupSettings(
                         config.backupFormat(),
                         config.dataDir(),
-                        config.dataDir().resolve(DataDirectory.STORE)),
+                        config.dataDir().resolve(ServerDirectory.STORE)),
                 config.extensiveMetrics());
     }
 

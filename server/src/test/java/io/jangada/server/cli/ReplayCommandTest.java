@@ -2,7 +2,7 @@ package io.jangada.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.datadir.DataDirectory;
+import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 
@@ -17,7 +17,7 @@ class ReplayCommandTest {
     @Test
     void replayMatchesTheRecording(@TempDir Path directory) throws Exception {
         TestMember.start(directory).close();
-        Path box = directory.resolve(DataDirectory.BLACK_BOX);
+        Path box = directory.resolve(ServerDirectory.BLACK_BOX);
 
         CommandResult brief = CommandResult.run("replay", box.toString());
         assertThat(brief.err()).isEmpty();

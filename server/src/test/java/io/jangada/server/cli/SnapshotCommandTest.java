@@ -14,16 +14,19 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.BackupRestorer;
-import io.jangada.server.datadir.ClusterBootstrap;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.datadir.DataDirectory;
 import io.jangada.server.datadir.RestoredDirectoryCheck;
+import io.jangada.server.datadir.ServerBootstrap;
+import io.jangada.server.datadir.ServerRecords;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -365,7 +368,7 @@ final class SnapshotCommandTest {
         return ConfigLoader.load(Flags.read(arguments, Map.of()));
     }
 
-    private ClusterBootstrap restored(ServerConfig config, long revisionBump) throws Exception {
+    private ClusterRecord restored(ServerConfig config, long revisionBump) throws Exception {
         return new BackupRestorer(config, BackupFile.read(backup, true, _ -> {}), revisionBump)
                 .run(_ -> {});
     }
@@ -373,22 +376,22 @@ final class SnapshotCommandTest {
     /** Members belong to the same cluster exactly if they have the same backup and flags. */
     @Test
     void clusterIdDependsOnBackupAndFlags() throws Exception {
-        ClusterBootstrap one = restored(config("one"), 0);
+        ClusterRecord one = restored(config("one"), 0);
         ServerConfig second =
                 config("two", "--name=b", "--initial-advertise-peer-urls=http://127.0.0.1:2");
-        ClusterBootstrap two = restored(second, 0);
+        ClusterRecord two = restored(second, 0);
         assertThat(two.clusterId()).isEqualTo(one.clusterId());
         assertThat(two.memberId()).isNotEqualTo(one.memberId());
         assertThat(two.initialConfiguration()).isEqualTo(one.initialConfiguration());
-        assertThat(ClusterBootstrap.ofInitialMember(config("x")).clusterId())
+        assertThat(ServerRecords.ofInitialMember(config("x")).clusterId())
                 .isNotEqualTo(one.clusterId());
-        assertThat(ClusterBootstrap.ofInitialMember(config("x")).memberId())
+        assertThat(ServerRecords.ofInitialMember(config("x")).memberId())
                 .isNotEqualTo(one.memberId());
         assertThat(restored(config("raised"), 1).clusterId()).isNotEqualTo(one.clusterId());
         ServerConfig token = config("token", "--initial-cluster-token=t");
         assertThat(restored(token, 0).clusterId()).isNotEqualTo(one.clusterId());
         assertThat(one.clusterId()).isNotEqualTo(clusterId);
-        assertThat(ClusterBootstrap.read(folder.resolve("one").resolve(DataDirectory.CLUSTER)))
+        assertThat(ServerRecords.read(folder.resolve("one").resolve(DataDirectory.CLUSTER)))
                 .isEqualTo(one);
         byte[] bytes = Files.readAllBytes(backup);
         try (TestMember member =
@@ -401,7 +404,7 @@ final class SnapshotCommandTest {
                         .forEachRemaining(response -> write(out, response.getBlob()));
             }
             assertThat(Files.readAllBytes(file)).isNotEqualTo(bytes);
-            ClusterBootstrap other =
+            ClusterRecord other =
                     new BackupRestorer(config("three"), BackupFile.read(file, true, _ -> {}), 0)
                             .run(_ -> {});
             assertThat(other.clusterId()).isNotEqualTo(one.clusterId());
@@ -410,17 +413,17 @@ final class SnapshotCommandTest {
 
     @Test
     void restoredDirectoryStartsWithAnotherTokenButNotAsAnotherMember() throws Exception {
-        ClusterBootstrap bootstrap = restored(config("one"), 0);
+        ClusterRecord bootstrap = restored(config("one"), 0);
         for (ServerConfig flags :
                 List.of(config("one"), config("one", "--initial-cluster-token=t"))) {
-            DataDirectory data = DataDirectory.open(flags);
+            Host<?> data = ServerBootstrap.open(flags);
             data.storage().journal().close();
-            assertThat(data.bootstrap()).isEqualTo(bootstrap);
+            assertThat(data.record()).isEqualTo(bootstrap);
             assertThat(data.storage().snapshot()).isNotNull();
         }
         ServerConfig other =
                 config("one", "--name=b", "--initial-advertise-peer-urls=http://127.0.0.1:2");
-        assertThatThrownBy(() -> DataDirectory.open(other))
+        assertThatThrownBy(() -> ServerBootstrap.open(other))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("belongs to member " + bootstrap.memberId() + ", not ");
     }
@@ -467,9 +470,9 @@ final class SnapshotCommandTest {
     }
 
     private static List<String> warnings(ServerConfig config) throws Exception {
-        DataDirectory data = DataDirectory.open(config);
+        Host<?> data = ServerBootstrap.open(config);
         data.storage().journal().close();
-        return RestoredDirectoryCheck.warnings(data.bootstrap(), config, data.storage());
+        return RestoredDirectoryCheck.warnings(data.record(), config, data.storage());
     }
 
     @Test
@@ -485,7 +488,7 @@ final class SnapshotCommandTest {
                         "--initial-advertise-peer-urls=https://127.0.0.1:1");
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
-        assertThat(ClusterBootstrap.read(folder.resolve("a/cluster")).initialCluster())
+        assertThat(ServerRecords.read(folder.resolve("a/cluster")).initialCluster())
                 .isEqualTo(cluster);
     }
 
@@ -562,7 +565,7 @@ final class SnapshotCommandTest {
                 .hasMessage(
                         "the restore into data directory %s did not finish; delete it and restore again: power cut"
                                 .formatted(config.dataDir()));
-        assertThatThrownBy(() -> DataDirectory.open(config))
+        assertThatThrownBy(() -> ServerBootstrap.open(config))
                 .isInstanceOf(StartupException.class)
                 .hasMessage(
                         "data directory %s: a restore into it was not finished; delete it and"

@@ -3,6 +3,8 @@ package io.jangada.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.Flags;
@@ -39,36 +41,35 @@ final class DataDirectoryTest {
         return ConfigLoader.load(Flags.read(arguments, Map.of()));
     }
 
-    private static DataDirectory open(ServerConfig config) throws StartupException, IOException {
-        DataDirectory data = DataDirectory.open(config);
+    private static Host<?> open(ServerConfig config) throws StartupException, IOException {
+        Host<?> data = ServerBootstrap.open(config);
         data.storage().journal().close();
         return data;
     }
 
     @Test
     void initialMemberRecordsTheInitialCluster() throws Exception {
-        ClusterBootstrap bootstrap = open(config("a", TWO)).bootstrap();
+        ClusterRecord bootstrap = open(config("a", TWO)).record();
         ServerId a = bootstrap.memberId();
         assertThat(bootstrap.initialConfiguration().voters()).hasSize(2).contains(a);
         assertThat(bootstrap.addresses().urls().get(a)).containsExactly("http://127.0.0.1:1");
         assertThat(bootstrap.names()).containsEntry(a, "a");
         assertThat(bootstrap.isOnlyMember()).isFalse();
-        assertThat(open(config("a", TWO)).bootstrap()).isEqualTo(bootstrap);
+        assertThat(open(config("a", TWO)).record()).isEqualTo(bootstrap);
     }
 
     @Test
     void changedInitialClusterKeepsTheBootstrapRecord() throws Exception {
-        ClusterBootstrap bootstrap = open(config("a", TWO)).bootstrap();
-        assertThat(open(config("a", TWO + ",c=http://127.0.0.1:3")).bootstrap())
-                .isEqualTo(bootstrap);
-        assertThat(open(config("a", "--initial-cluster=a=http://127.0.0.1:1")).bootstrap())
+        ClusterRecord bootstrap = open(config("a", TWO)).record();
+        assertThat(open(config("a", TWO + ",c=http://127.0.0.1:3")).record()).isEqualTo(bootstrap);
+        assertThat(open(config("a", "--initial-cluster=a=http://127.0.0.1:1")).record())
                 .isEqualTo(bootstrap);
     }
 
     /** As in etcd, the --initial-* flags count only at the first start. */
     @Test
     void movedMemberStartsWithItsNewPeerUrl() throws Exception {
-        ClusterBootstrap bootstrap = open(config("a", TWO)).bootstrap();
+        ClusterRecord bootstrap = open(config("a", TWO)).record();
         ServerConfig moved =
                 config(
                         "a",
@@ -78,13 +79,13 @@ final class DataDirectoryTest {
                 .containsExactly(
                         "--initial-cluster is ignored, because this member was bootstrapped with"
                                 + " a=http://127.0.0.1:1,b=http://127.0.0.1:2");
-        assertThat(open(moved).bootstrap()).isEqualTo(bootstrap);
+        assertThat(open(moved).record()).isEqualTo(bootstrap);
         assertThat(config("a", TWO).warnings()).isEmpty();
     }
 
     @Test
     void rejectsAnotherMembersDirectoryUnlessStateIsExisting() throws Exception {
-        ClusterBootstrap bootstrap = open(config("a", TWO)).bootstrap();
+        ClusterRecord bootstrap = open(config("a", TWO)).record();
         assertThatThrownBy(() -> open(config("b", TWO)))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(" belongs to member " + bootstrap.memberId() + ", not ");
@@ -93,16 +94,14 @@ final class DataDirectoryTest {
                 .hasMessageContaining(
                         " belongs to cluster " + Long.toHexString(bootstrap.clusterId()));
         ServerConfig moved = config("b", TWO, "--initial-cluster-state=existing");
-        assertThat(open(moved).bootstrap()).isEqualTo(bootstrap);
+        assertThat(open(moved).record()).isEqualTo(bootstrap);
     }
 
     @Test
     void restartsWithoutTheInitialFlags() throws Exception {
-        ClusterBootstrap bootstrap =
-                open(config("a", TWO, "--initial-cluster-token=t")).bootstrap();
-        assertThat(reopen().bootstrap()).isEqualTo(bootstrap);
-        assertThat(reopen("--name=a", "--initial-cluster-token=t").bootstrap())
-                .isEqualTo(bootstrap);
+        ClusterRecord bootstrap = open(config("a", TWO, "--initial-cluster-token=t")).record();
+        assertThat(reopen().record()).isEqualTo(bootstrap);
+        assertThat(reopen("--name=a", "--initial-cluster-token=t").record()).isEqualTo(bootstrap);
         for (String other : List.of("--name=b", "--initial-cluster-token=other")) {
             assertThatThrownBy(() -> reopen(other))
                     .isInstanceOf(StartupException.class)
@@ -110,7 +109,7 @@ final class DataDirectoryTest {
         }
     }
 
-    private DataDirectory reopen(String... flags) throws StartupException, IOException {
+    private Host<?> reopen(String... flags) throws StartupException, IOException {
         List<String> arguments = new ArrayList<>(List.of(flags));
         arguments.add("--data-dir=" + folder.resolve("data"));
         return open(ConfigLoader.load(Flags.read(arguments, Map.of())));
@@ -119,7 +118,7 @@ final class DataDirectoryTest {
     /** A directory of version 0.2.0 has an identity but no file {@code cluster}. */
     @Test
     void opensDirectoryWithoutClusterFileWithItsOriginalFlags() throws Exception {
-        ClusterBootstrap bootstrap = open(config("a", TWO)).bootstrap();
+        ClusterRecord bootstrap = open(config("a", TWO)).record();
         Path file = folder.resolve("data").resolve("cluster");
         Files.delete(file);
         Files.delete(folder.resolve("data/member/cluster"));
@@ -129,30 +128,30 @@ final class DataDirectoryTest {
                 .hasMessageContaining(
                         "identity: the directory belongs to member " + bootstrap.memberId());
         assertThat(file).doesNotExist();
-        assertThat(open(config("a", TWO)).bootstrap()).isEqualTo(bootstrap);
+        assertThat(open(config("a", TWO)).record()).isEqualTo(bootstrap);
         assertThat(file).exists();
     }
 
     @Test
     void joinedMemberStartsWithEmptyConfigurationAndKeepsItsPeers() throws Exception {
-        ClusterBootstrap joined =
-                new ClusterBootstrap(
+        ClusterRecord joined =
+                ServerRecords.of(
                         7,
                         new ServerId(-3),
                         "a=http://127.0.0.1:1",
-                        ClusterBootstrap.Mode.JOINED,
+                        ClusterRecord.Mode.JOINED,
                         "",
                         List.of(
-                                new ClusterBootstrap.KnownMember(
+                                new ClusterRecord.KnownMember(
                                         new ServerId(-3), "", List.of("http://c:3")),
-                                new ClusterBootstrap.KnownMember(
+                                new ClusterRecord.KnownMember(
                                         new ServerId(5),
                                         "a b",
                                         List.of("http://x:1", "http://y:2"))));
         Path file = Files.createDirectories(folder.resolve("data")).resolve("cluster");
-        joined.write(folder.resolve("data"));
-        assertThat(ClusterBootstrap.read(file)).isEqualTo(joined);
-        ClusterBootstrap bootstrap = open(config("b", TWO)).bootstrap();
+        new ServerDirectory(folder.resolve("data")).writeRecord(joined);
+        assertThat(ServerRecords.read(file)).isEqualTo(joined);
+        ClusterRecord bootstrap = open(config("b", TWO)).record();
         assertThat(bootstrap).isEqualTo(joined);
         assertThat(bootstrap.initialConfiguration()).isEqualTo(Members.NONE);
         assertThat(bootstrap.isOnlyMember()).isFalse();

@@ -3,6 +3,8 @@ package io.jangada.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.Flags;
@@ -35,8 +37,8 @@ final class ForceNewClusterTest {
         return ConfigLoader.load(Flags.read(arguments, Map.of()));
     }
 
-    private DataDirectory open(String... flags) throws Exception {
-        DataDirectory data = DataDirectory.open(config(flags));
+    private Host<?> open(String... flags) throws Exception {
+        Host<?> data = ServerBootstrap.open(config(flags));
         data.storage().journal().close();
         return data;
     }
@@ -47,39 +49,38 @@ final class ForceNewClusterTest {
 
     @Test
     void createsSingleMemberClusterAtThePreviousPeerUrls() throws Exception {
-        ClusterBootstrap before = open().bootstrap();
-        DataDirectory data = open(FORCE);
+        ClusterRecord before = open().record();
+        Host<?> data = open(FORCE);
         ServerId a = before.memberId();
-        assertThat(data.bootstrap().mode()).isEqualTo(ClusterBootstrap.Mode.FORCED);
-        assertThat(data.bootstrap().memberId()).isEqualTo(a);
-        assertThat(data.bootstrap().clusterId())
+        assertThat(data.record().mode()).isEqualTo(ClusterRecord.Mode.FORCED);
+        assertThat(data.record().memberId()).isEqualTo(a);
+        assertThat(data.record().clusterId())
                 .isNotEqualTo(before.clusterId())
                 .isEqualTo(data.storage().identity().clusterId());
-        assertThat(data.bootstrap().names()).containsOnlyKeys(a).containsValue("a");
+        assertThat(data.record().names()).containsOnlyKeys(a).containsValue("a");
         Members members = Objects.requireNonNull(data.storage().log().configurations().get(1L));
         assertThat(members.all()).containsExactly(a);
-        assertThat(Addresses.of(members).urls()).isEqualTo(data.bootstrap().addresses().urls());
-        assertThat(data.bootstrap().addresses().urls().get(a))
-                .containsExactly("http://127.0.0.1:1");
-        assertThat(data.bootstrap().initialConfiguration()).isEqualTo(members);
-        assertThat(data.bootstrap().isOnlyMember()).isTrue();
-        assertThat(ClusterBootstrap.read(cluster())).isEqualTo(data.bootstrap());
+        assertThat(Addresses.of(members).urls()).isEqualTo(data.record().addresses().urls());
+        assertThat(data.record().addresses().urls().get(a)).containsExactly("http://127.0.0.1:1");
+        assertThat(data.record().initialConfiguration()).isEqualTo(members);
+        assertThat(data.record().isOnlyMember()).isTrue();
+        assertThat(ServerRecords.read(cluster())).isEqualTo(data.record());
     }
 
     @Test
     void repeatedFlagHasNoEffectUntilAStartWithoutIt() throws Exception {
         open();
-        ClusterBootstrap forced = open(FORCE).bootstrap();
-        DataDirectory again = open(FORCE);
-        assertThat(again.bootstrap()).isEqualTo(forced);
+        ClusterRecord forced = open(FORCE).record();
+        Host<?> again = open(FORCE);
+        assertThat(again.record()).isEqualTo(forced);
         assertThat(again.storage().log().last()).isEqualTo(1);
-        ClusterBootstrap settled = open().bootstrap();
+        ClusterRecord settled = open().record();
         assertThat(settled.clusterId()).isEqualTo(forced.clusterId());
-        assertThat(settled.mode()).isEqualTo(ClusterBootstrap.Mode.KEPT);
+        assertThat(settled.mode()).isEqualTo(ClusterRecord.Mode.KEPT);
         assertThat(settled.initialConfiguration()).isEqualTo(forced.initialConfiguration());
-        assertThat(open().bootstrap()).isEqualTo(settled);
-        DataDirectory second = open(FORCE);
-        assertThat(second.bootstrap().clusterId()).isNotEqualTo(forced.clusterId());
+        assertThat(open().record()).isEqualTo(settled);
+        Host<?> second = open(FORCE);
+        assertThat(second.record().clusterId()).isNotEqualTo(forced.clusterId());
         assertThat(second.storage().log().last()).isEqualTo(2);
     }
 
@@ -88,15 +89,15 @@ final class ForceNewClusterTest {
      */
     @Test
     void rewritesStaleClusterFileWithAndWithoutTheFlag() throws Exception {
-        ClusterBootstrap old = open().bootstrap();
-        ClusterBootstrap forced = open(FORCE).bootstrap();
-        old.write(folder.resolve("data"));
-        assertThat(open().bootstrap()).isEqualTo(forced);
-        old.write(folder.resolve("data"));
-        DataDirectory again = open(FORCE);
-        assertThat(again.bootstrap()).isEqualTo(forced);
+        ClusterRecord old = open().record();
+        ClusterRecord forced = open(FORCE).record();
+        new ServerDirectory(folder.resolve("data")).writeRecord(old);
+        assertThat(open().record()).isEqualTo(forced);
+        new ServerDirectory(folder.resolve("data")).writeRecord(old);
+        Host<?> again = open(FORCE);
+        assertThat(again.record()).isEqualTo(forced);
         assertThat(again.storage().log().last()).isEqualTo(1);
-        assertThat(ClusterBootstrap.read(cluster())).isEqualTo(forced);
+        assertThat(ServerRecords.read(cluster())).isEqualTo(forced);
     }
 
     @Test

@@ -1,13 +1,15 @@
 package io.jangada.server.datadir;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.server.config.StartupException;
+import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 import io.jangada.transport.Addresses;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -92,27 +95,29 @@ final class JoinedMemberCheckTest {
         return transport;
     }
 
-    private void check() throws StartupException {
-        List<ClusterBootstrap.KnownMember> known =
-                List.of(new ClusterBootstrap.KnownMember(A, "", urls(A)));
-        new ClusterBootstrap(CLUSTER, JOINER, "a", ClusterBootstrap.Mode.JOINED, "", known)
-                .checkStillMember(folder, null);
+    private boolean confirmsRemoval() {
+        List<ClusterRecord.KnownMember> known =
+                List.of(new ClusterRecord.KnownMember(A, "", urls(A)));
+        ClusterRecord record =
+                ServerRecords.of(CLUSTER, JOINER, "a", ClusterRecord.Mode.JOINED, "", known);
+        return new SeedClient(HostEnvironment.system(NettyPeerSockets::new), "", null)
+                .confirmsRemoval(record, Duration.ofSeconds(2));
     }
 
     @Test
     void startsUntilThePeerIsSureOfItsConfiguration() throws IOException {
         GrpcTransport founder = peer(A, A);
         founder.committed(0, false);
-        assertThatCode(this::check).doesNotThrowAnyException();
+        assertThat(confirmsRemoval()).isFalse();
 
         founder.committed(5, true);
-        assertThatThrownBy(this::check).hasMessageContaining("was removed from the cluster");
+        assertThat(confirmsRemoval()).isTrue();
     }
 
     @Test
     void startsWhenNoMajorityConfirmsAConfigurationWithoutIt() throws IOException {
         peer(A, A, B);
         peer(B, A);
-        assertThatCode(this::check).doesNotThrowAnyException();
+        assertThat(confirmsRemoval()).isFalse();
     }
 }

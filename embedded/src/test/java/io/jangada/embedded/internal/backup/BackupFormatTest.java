@@ -3,8 +3,9 @@ package io.jangada.embedded.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.embedded.internal.ClusterRecord;
+import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.TransferRequest;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
@@ -177,18 +178,18 @@ final class BackupFormatTest {
     private static void decodeMutatedClusterRecord(Fuzz fuzz) {
         ServerId self = new ServerId(1);
         Addresses founders = Addresses.NONE.with(self, List.of("https://a:7000"));
-        String valid = ClusterRecord.founding("bank", self, founders).encode();
+        String valid = LibraryRecords.encode(LibraryRecords.founding("bank", self, founders));
         byte[] body = Bytes.utf8(valid.substring(0, valid.indexOf("crc32c"))).toArray();
         List<String> lines =
                 new String(fuzz.mutate(body, 0), StandardCharsets.UTF_8).lines().toList();
         ClusterRecord record;
         try {
             record =
-                    ClusterRecord.decode(
-                            String.join("\n", lines) + "\n" + ClusterRecord.checksum(lines));
+                    LibraryRecords.decode(
+                            String.join("\n", lines) + "\n" + LibraryRecords.checksum(lines));
         } catch (IllegalArgumentException | IllegalStateException refused) {
             return; // DataDirectory reports both with the file's name.
         }
-        assertThat(ClusterRecord.decode(record.encode())).isEqualTo(record);
+        assertThat(LibraryRecords.decode(LibraryRecords.encode(record))).isEqualTo(record);
     }
 }

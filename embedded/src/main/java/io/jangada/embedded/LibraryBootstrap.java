@@ -1,68 +1,76 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.ClusterRecord;
-import io.jangada.embedded.internal.DataDirectory;
-import io.jangada.node.Chance;
-import io.jangada.node.Config;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.HostApplication;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.RecoveryPlan;
+import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.StateMachine;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Manifest;
+import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Malformed;
-import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.Addresses;
-import io.jangada.transport.FormerMemberLookup;
-import io.jangada.transport.GrpcTransport;
-import io.jangada.transport.IncarnationFile;
+import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
-import io.jangada.transport.TransportSettings;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.net.ServerSocket;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.function.Supplier;
 
-/**
- * Opens a member's directory and transport, and starts the member on them. {@link #close} releases
- * whatever a failed start has acquired.
- */
-final class MemberStarter implements Closeable {
+/** Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link Host} opens. */
+final class LibraryBootstrap implements HostApplication<IOException> {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final SeedClient.Query ANY_CLUSTER =
+            new SeedClient.Query(0, response -> true, Duration.ofSeconds(5));
 
     private final MemberSettings settings;
     private final ServerId self;
-    private @Nullable DataDirectory directory;
-    private @Nullable ClusterRecord record;
-    private Opening.@Nullable Recovered storage;
-    private @Nullable GrpcTransport transport;
-
-    MemberStarter(MemberSettings settings) {
-        this.settings = settings;
-        this.self = settings.config().self();
-    }
+    private final LibraryDirectory directory;
+    private final @Nullable Supplier<Position> openMachine;
+    private @Nullable Address listen;
 
     /**
-     * Does everything that does not change the state machine.
-     *
      * @param openMachine null unless the state machine is durable
      */
-    void open(@Nullable Supplier<Position> openMachine) throws IOException {
-        directory = DataDirectory.lock(settings.directory());
-        ClusterRecord stored = DataDirectory.readRecord(settings.directory());
+    LibraryBootstrap(MemberSettings settings, @Nullable Supplier<Position> openMachine) {
+        this.settings = settings;
+        this.self = settings.config().self();
+        this.directory = new LibraryDirectory(settings.directory());
+        this.openMachine = openMachine;
+    }
+
+    Host<IOException> newHost(HostEnvironment environment) {
+        return new Host<>(directory, environment, settings.cluster(), settings.tls());
+    }
+
+    /** Does everything that does not change the state machine. */
+    void open(Host<IOException> host) throws IOException {
+        host.open(this);
+        host.connect(
+                List.of(Objects.requireNonNull(listen)),
+                host.record().initialCluster(),
+                TransportLimits.DEFAULT,
+                host.environment().sockets());
+    }
+
+    @Override
+    public @Nullable ClusterRecord existingRecord() throws IOException {
+        ClusterRecord stored = directory.readRecord();
         if (stored != null) {
             checkOwner(stored);
         } else if (settings.founders().urls().isEmpty() && settings.seeds().isEmpty()) {
@@ -71,14 +79,25 @@ final class MemberStarter implements Closeable {
                             .formatted(settings.directory()));
         }
         // Only the log knows whether a founder has moved.
-        boolean mayHaveMoved = settings.listenUrl() == null && stored != null && !stored.joined();
-        Address listen = mayHaveMoved ? null : listenAddress(settings.founders().urls().get(self));
-        record = stored == null ? newRecord() : stored;
-        if (stored == null) {
-            checkCertificate(record);
-            directory.writeRecord(record);
-        }
-        storage = directory.recover(record, openMachine);
+        boolean mayHaveMoved = settings.listenUrl() == null && stored != null && !stored.isJoined();
+        listen = mayHaveMoved ? null : listenAddress(settings.founders().urls().get(self));
+        return stored;
+    }
+
+    @Override
+    public ClusterRecord newRecord(SeedClient seeds) throws IOException {
+        ClusterRecord created = settings.seeds().isEmpty() ? foundOrRejoin(seeds) : join(seeds);
+        checkCertificate(created);
+        return created;
+    }
+
+    @Override
+    public RecoveryPlan planRecovery(ClusterRecord record) throws IOException {
+        return new RecoveryPlan(directory.openMemberDisk(), Limits.DEFAULT, openMachine, null);
+    }
+
+    @Override
+    public void checkStorage(ClusterRecord record, Opening.Recovered storage) throws IOException {
         if (openMachine == null && storage.journal().recoveredFromCheckpoint()) {
             throw refusal("belongs to a DurableStateMachine, but this state machine is none");
         }
@@ -87,13 +106,63 @@ final class MemberStarter implements Closeable {
         if (listen == null) {
             listen = listenAddress(currentUrls(record, storage));
         }
-        transport = newTransport(record, storage, listen, directory.openPeers());
     }
 
-    private ClusterRecord newRecord() throws IOException {
-        return settings.seeds().isEmpty()
-                ? SeedClient.foundOrRejoin(settings)
-                : SeedClient.fetch(settings);
+    private ClusterRecord foundOrRejoin(SeedClient seeds) {
+        ClusterRecord founding =
+                LibraryRecords.founding(settings.cluster(), self, settings.founders());
+        List<String> own = settings.founders().urls().getOrDefault(self, List.of());
+        Joining former = seeds.findFormerCluster(founding, own);
+        if (former == null
+                || !hasOwnName(former)
+                || !own.equals(former.addresses().urls().get(self))) {
+            return founding;
+        }
+        boolean followsFromSettings =
+                former.clusterId() == founding.clusterId()
+                        && former.initialCluster().equals(founding.initialCluster());
+        return followsFromSettings
+                ? founding
+                : ClusterRecord.joined(settings.cluster(), self, former);
+    }
+
+    private ClusterRecord join(SeedClient seeds) throws IOException {
+        SeedClient.Result result =
+                seeds.discover(settings.seeds(), ANY_CLUSTER, settings.joinTimeout());
+        if (result instanceof SeedClient.Found(String seed, Joining cluster)) {
+            if (!hasOwnName(cluster)) {
+                String name = Arguments.quote(cluster.initialCluster().split(" ", 2)[0]);
+                throw new IOException(
+                        "join: the member at %s belongs to cluster %s, not \"%s\""
+                                .formatted(PeerUrls.parse(seed), name, settings.cluster()));
+            }
+            return ClusterRecord.joined(settings.cluster(), self, cluster);
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("join: interrupted while waiting for a seed");
+        }
+        Map<Address, String> failures = new LinkedHashMap<>();
+        if (result instanceof SeedClient.NoResponse(var causes)) {
+            causes.forEach((url, cause) -> failures.put(PeerUrls.parse(url), describe(cause)));
+        }
+        throw new IOException(
+                ("join: no seed responded within the joinTimeout of %d ms; check that one is"
+                                + " running, and that both sides agree on TLS: %s")
+                        .formatted(settings.joinTimeout().toMillis(), failures));
+    }
+
+    private boolean hasOwnName(Joining cluster) {
+        return cluster.initialCluster().startsWith(settings.cluster() + " ")
+                && cluster.initialCluster().lines().count() == 1;
+    }
+
+    /** gRPC's own text is often only "io exception". */
+    private static String describe(IOException failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return Arguments.quote(String.valueOf(root.getMessage()));
     }
 
     private void checkOwner(ClusterRecord stored) throws IOException {
@@ -102,9 +171,10 @@ final class MemberStarter implements Closeable {
                     "belongs to cluster \"%s\", not \"%s\""
                             .formatted(stored.name(), settings.cluster()));
         }
-        if (!stored.self().equals(self)) {
+        if (!stored.memberId().equals(self)) {
             throw refusal(
-                    "belongs to member %d, not %d".formatted(stored.self().value(), self.value()));
+                    "belongs to member %d, not %d"
+                            .formatted(stored.memberId().value(), self.value()));
         }
         boolean tls = settings.urls().tls();
         if (stored.addresses().sockets().values().stream()
@@ -123,7 +193,7 @@ final class MemberStarter implements Closeable {
     private void checkSameBootstrap(ClusterRecord stored, Opening.Recovered recovered)
             throws IOException {
         boolean differs =
-                stored.joined()
+                stored.isJoined()
                         ? !settings.founders().urls().isEmpty() && !isRejoinedFounder(stored)
                         : !settings.seeds().isEmpty()
                                 || (!settings.founders().urls().isEmpty()
@@ -133,11 +203,11 @@ final class MemberStarter implements Closeable {
                     ("was created to %s \"%s\", which differs from the settings member and join. It"
                                     + " holds no data yet, so delete it to use these settings")
                             .formatted(
-                                    stored.joined() ? "join" : "found", stored.initialCluster()));
+                                    stored.isJoined() ? "join" : "found", stored.initialCluster()));
         }
     }
 
-    /** Whether {@link SeedClient#foundOrRejoin} can have made this record from these settings. */
+    /** Whether {@link #foundOrRejoin} can have made this record from these settings. */
     private boolean isRejoinedFounder(ClusterRecord stored) {
         return settings.founders().urls().size() > 1
                 && Objects.equals(
@@ -153,7 +223,12 @@ final class MemberStarter implements Closeable {
             throws IOException {
         List<String> founded = stored.addresses().urls().get(self);
         List<String> configured = settings.founders().urls().getOrDefault(self, founded);
-        List<String> logged = loggedUrls(recovered);
+        List<String> logged;
+        try {
+            logged = stored.ownUrls(stored.latestMembers(recovered));
+        } catch (Malformed malformed) {
+            throw refusal("has invalid addresses: " + malformed.what());
+        }
         if (logged == null || logged.equals(founded)) {
             return configured;
         }
@@ -165,24 +240,6 @@ final class MemberStarter implements Closeable {
                         .formatted(
                                 PeerUrls.toAddress(logged.getFirst()),
                                 PeerUrls.toAddress(configured.getFirst())));
-    }
-
-    private @Nullable List<String> loggedUrls(Opening.Recovered recovered) throws IOException {
-        SortedMap<Long, Members> configurations = recovered.log().configurations();
-        Manifest snapshot = recovered.snapshot();
-        Members latest;
-        if (!configurations.isEmpty()) {
-            latest = configurations.lastEntry().getValue();
-        } else if (snapshot != null) {
-            latest = Payload.members(snapshot.members());
-        } else {
-            return null;
-        }
-        try {
-            return Addresses.of(latest).urls().get(self);
-        } catch (Malformed malformed) {
-            throw refusal("has invalid addresses: " + malformed.what());
-        }
     }
 
     private Address listenAddress(@Nullable List<String> own) throws IOException {
@@ -224,86 +281,6 @@ final class MemberStarter implements Closeable {
                                         certificate.getSubjectX500Principal(),
                                         own.getFirst().host(),
                                         self.value()));
-            }
-        }
-    }
-
-    private GrpcTransport newTransport(
-            ClusterRecord cluster,
-            Opening.Recovered recovered,
-            Address listen,
-            IncarnationFile incarnations)
-            throws IOException {
-        Identity identity = recovered.identity();
-        BootGuard guard = openBootGuard(recovered);
-        SortedMap<ServerId, List<Address>> peers = cluster.addresses().sockets();
-        boolean listed = peers.remove(self) != null;
-        GrpcTransport created =
-                new GrpcTransport(
-                        new TransportSettings(
-                                self,
-                                List.of(listen),
-                                peers,
-                                identity.clusterId(),
-                                identity.incarnation(),
-                                cluster.initialCluster(),
-                                settings.tls(),
-                                TransportLimits.DEFAULT),
-                        incarnations,
-                        guard);
-        FormerMemberLookup.serve(created, cluster.name());
-        if (listed) { // Seeds report only committed configurations.
-            created.markAddedAt(cluster.joined() ? recovered.firstIndexWith(self) : 0);
-        }
-        return created;
-    }
-
-    private BootGuard openBootGuard(Opening.Recovered recovered) throws IOException {
-        try {
-            return BootGuard.open(
-                    recovered.journal().disk(),
-                    recovered.identity(),
-                    Chance.system()::bits,
-                    System::nanoTime);
-        } catch (IOException unusable) {
-            String reason = Objects.requireNonNullElse(unusable.getMessage(), unusable.toString());
-            throw new IOException(
-                    "directory " + settings.directory() + ": " + DataDirectory.reword(reason),
-                    unusable);
-        }
-    }
-
-    /** Starts the member, which takes over everything that {@link #open} has acquired. */
-    <R> RaftNode<R> start(StateMachine<R> machine) throws IOException {
-        ClusterRecord cluster = Objects.requireNonNull(record);
-        Config config = settings.config().withMembers(cluster.initialConfiguration());
-        try {
-            RaftNode<R> node =
-                    new RaftNode<>(
-                            settings,
-                            config,
-                            Objects.requireNonNull(directory),
-                            Objects.requireNonNull(storage),
-                            Objects.requireNonNull(transport),
-                            machine);
-            directory = null;
-            storage = null;
-            transport = null;
-            return node;
-        } catch (UncheckedIOException unbound) {
-            storage = null; // The node has closed it.
-            throw new IOException(unbound.getMessage(), unbound.getCause());
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        Closeable lock = directory;
-        Closeable journal = storage == null ? null : storage.journal()::close;
-        try (lock;
-                journal) {
-            if (transport != null) {
-                transport.close();
             }
         }
     }

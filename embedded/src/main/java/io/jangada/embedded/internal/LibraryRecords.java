@@ -1,8 +1,7 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.node.Chance;
-import io.jangada.node.storage.Identity;
-import io.jangada.raft.Members;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
@@ -16,28 +15,17 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
- * How a member entered its cluster. It is written before anything else in a data directory, so
- * later starts depend neither on the builder's member list nor on a running seed.
- * embedded/DESIGN.md has the format.
- *
- * @param name the cluster's name
- * @param initialCluster the name, a space and the founding members, which peers compare in their
- *     handshake
- * @param joined whether the member joined a running cluster; otherwise it is a founding member
- * @param addresses the founding members, or the members that the seed reported
+ * The library's ids and format of a {@link ClusterRecord}, which embedded/DESIGN.md describes. Its
+ * initial cluster is the name, a space and the founding members.
  */
-public record ClusterRecord(
-        String name,
-        long clusterId,
-        String initialCluster,
-        ServerId self,
-        boolean joined,
-        Addresses addresses) {
+public final class LibraryRecords {
     private static final String HEADER = "jangada embedded 1";
     private static final int FIXED_LINES = 6;
 
     /** A longer member list is replaced by its digest, to fit the handshake. */
     private static final int FOUNDERS_CHARS_MAX = 1024;
+
+    private LibraryRecords() {}
 
     /** For a founding member of a new cluster, whose id follows from its name. */
     public static ClusterRecord founding(String name, ServerId self, Addresses founders) {
@@ -52,7 +40,7 @@ public record ClusterRecord(
                         .map(each -> each.getKey().value() + "=" + each.getValue().getFirst())
                         .collect(Collectors.joining(","));
         String text = list.length() <= FOUNDERS_CHARS_MAX ? list : Long.toHexString(digest(list));
-        return new ClusterRecord(name, clusterId, name + " " + text, self, false, founders);
+        return ClusterRecord.of(name, clusterId, self, name + " " + text, Mode.BEGUN, founders);
     }
 
     /** Returns the first 64 bits of the SHA-256 of {@code text}. */
@@ -65,38 +53,15 @@ public record ClusterRecord(
         }
     }
 
-    /** Returns this record after a new cluster with the id {@code next} was forced. */
-    public ClusterRecord withClusterId(long next) {
-        return new ClusterRecord(name, next, initialCluster, self, joined, addresses);
-    }
-
-    /** The configuration that Raft starts with. A member that joined learns it from the log. */
-    public Members initialConfiguration() {
-        return joined
-                ? Members.NONE
-                : Members.of(addresses.urls().keySet().toArray(ServerId[]::new))
-                        .withAddresses(addresses.encode());
-    }
-
-    /** Whether this member founded the cluster alone. */
-    public boolean isOnlyMember() {
-        return !joined && addresses.urls().size() == 1;
-    }
-
-    /** The identity to check the storage against, with a new incarnation for an empty one. */
-    public Identity expectedIdentity() {
-        return Identity.expected(clusterId, self, Chance.system().bits(), name);
-    }
-
-    public String encode() {
+    public static String encode(ClusterRecord record) {
         List<String> lines = new ArrayList<>();
         lines.add(HEADER);
-        lines.add(name);
-        lines.add(Long.toHexString(clusterId));
-        lines.add(Long.toString(self.value()));
-        lines.add(joined ? "joined" : "founded");
-        lines.add(initialCluster);
-        addresses
+        lines.add(record.name());
+        lines.add(Long.toHexString(record.clusterId()));
+        lines.add(Long.toString(record.memberId().value()));
+        lines.add(record.isJoined() ? "joined" : "founded");
+        lines.add(record.initialCluster());
+        record.addresses()
                 .urls()
                 .forEach((id, urls) -> lines.add(id.value() + " " + String.join(" ", urls)));
         lines.add(checksum(lines));
@@ -124,12 +89,12 @@ public record ClusterRecord(
             ServerId id = new ServerId(Long.parseLong(words.getFirst()));
             addresses = addresses.with(id, words.subList(1, words.size()));
         }
-        return new ClusterRecord(
+        return ClusterRecord.of(
                 lines.get(1),
                 Long.parseUnsignedLong(lines.get(2), 16),
-                lines.get(5),
                 new ServerId(Long.parseLong(lines.get(3))),
-                lines.get(4).equals("joined"),
+                lines.get(5),
+                lines.get(4).equals("joined") ? Mode.JOINED : Mode.BEGUN,
                 addresses);
     }
 

@@ -1,0 +1,131 @@
+package io.jangada.embedded.internal;
+
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.storage.BootFile;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.DurableText;
+import io.jangada.node.storage.FileDisk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The data directory of a {@code RaftNode}. */
+public final class LibraryDirectory extends DataDirectory<IOException> {
+    /** The file with the member's own boots. */
+    public static final String BOOTS = MEMBER + "/" + BootFile.FILE;
+
+    /** How the reason ends if {@link #RESTORING} exists. */
+    public static final String UNFINISHED_RESTORE =
+            "was not finished; delete the directory and restore again";
+
+    /** How the reason ends if forcing a new cluster was interrupted. */
+    public static final String UNFINISHED_FORCE = "call OfflineTools.forceNewCluster again";
+
+    private static final int RECORD_BYTES_MAX = 1 << 20;
+
+    /** Serves only as the lock, which has to cover the record as well as the storage. */
+    private @Nullable Disk lock;
+
+    public LibraryDirectory(Path path) {
+        super(path);
+    }
+
+    /**
+     * Creates the directory if it does not exist, and locks it until {@link #close}.
+     *
+     * @throws IOException if it is in use, is not writable, or is not a {@code RaftNode}'s
+     */
+    @Override
+    public void lock() throws IOException {
+        if (Files.exists(path.resolve("identity"))) {
+            throw madeByNode(path);
+        }
+        try {
+            Disk disk = FileDisk.open(path);
+            disk.lock("process " + ProcessHandle.current().pid());
+            lock = disk;
+        } catch (FileSystemException unusable) {
+            throw new IOException("directory " + path + " cannot be used: " + unusable, unusable);
+        }
+    }
+
+    private static IOException madeByNode(Path path) {
+        return new IOException(
+                ("directory %s holds a member's storage but no file \"%s\". If Node.open created"
+                                + " it, keep opening it with Node.open: RaftNode cannot")
+                        .formatted(path, CLUSTER));
+    }
+
+    @Override
+    public @Nullable ClusterRecord readRecord() throws IOException {
+        requireNoUnfinishedRestore();
+        Path file = path.resolve(CLUSTER);
+        if (!Files.exists(file)) {
+            if (hasIdentity()) {
+                throw madeByNode(path);
+            }
+            return null;
+        }
+        if (!Files.isRegularFile(file) || Files.size(file) > RECORD_BYTES_MAX) {
+            throw new IOException(file + " was not written by RaftNode");
+        }
+        try {
+            return LibraryRecords.decode(
+                    new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException | IllegalStateException invalid) {
+            throw new IOException(file + " " + invalid.getMessage(), invalid);
+        }
+    }
+
+    @Override
+    public void requireNoUnfinishedRestore() throws IOException {
+        // The second name is the marker's while it is being written.
+        if (Files.exists(path.resolve(RESTORING))
+                || Files.exists(path.resolve(RESTORING + ".new"))) {
+            throw new IOException("a restore into " + path + " " + UNFINISHED_RESTORE);
+        }
+    }
+
+    /** Replaces the node's advice for operators of the server. */
+    public static String reword(String reason) {
+        return reason.replace("start it once more with --force-new-cluster", UNFINISHED_FORCE)
+                .replace(
+                        "--initial-cluster-state existing and all members in --initial-cluster",
+                        "join")
+                .replaceAll("run \"jangada member readmit \\p{XDigit}+\"", "call readmitMember")
+                .replaceFirst("^" + BootFile.FILE + ": ", BOOTS + ": ");
+    }
+
+    @Override
+    public void writeRecord(ClusterRecord record) throws IOException {
+        DurableText.write(path.resolve(CLUSTER), LibraryRecords.encode(record));
+    }
+
+    @Override
+    public IOException refusal(String reason) {
+        return new IOException("directory " + path + ": " + reword(reason));
+    }
+
+    @Override
+    public IOException unusable(IOException cause) {
+        return cause;
+    }
+
+    @Override
+    public IOException unreadable(Path file, IOException cause) {
+        return cause;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (lock != null) {
+            lock.close();
+        }
+    }
+}

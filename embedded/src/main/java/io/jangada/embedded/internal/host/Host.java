@@ -1,0 +1,275 @@
+package io.jangada.embedded.internal.host;
+
+import io.jangada.node.Chance;
+import io.jangada.node.Config;
+import io.jangada.node.Node;
+import io.jangada.node.StateMachine;
+import io.jangada.node.Stop;
+import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.thread.HandOver;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Address;
+import io.jangada.transport.FormerMemberLookup;
+import io.jangada.transport.GrpcTransport;
+import io.jangada.transport.IncarnationFile;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.TransportSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Runs one member on one directory. One thread calls {@link #open}, {@link #connect} and {@link
+ * #start} in this order, and builds its state machine in between. {@link #close} releases whatever
+ * the steps so far have acquired, also after one has failed.
+ *
+ * @param <E> the exception with which the product refuses to start
+ */
+public final class Host<E extends Exception> implements Closeable {
+    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(1);
+
+    private final DataDirectory<E> directory;
+    private final HostEnvironment environment;
+    private final String token;
+    private final @Nullable PeerTls tls;
+
+    private @Nullable ClusterRecord record;
+    private Opening.@Nullable Recovered storage;
+    private @Nullable IncarnationFile incarnations;
+    private @Nullable BootGuard bootGuard;
+    private @Nullable GrpcTransport transport;
+
+    /** Owns the storage and the transport, once it exists. */
+    private @Nullable Node<?> node;
+
+    private long electionTimeoutNanos;
+
+    /**
+     * @param token the cluster's name or token, by which founders recognise each other
+     */
+    public Host(
+            DataDirectory<E> directory,
+            HostEnvironment environment,
+            String token,
+            @Nullable PeerTls tls) {
+        this.directory = directory;
+        this.environment = environment;
+        this.token = token;
+        this.tls = tls;
+    }
+
+    /** Locks the directory, establishes the member's identity, and recovers its storage. */
+    public void open(HostApplication<E> application) throws E {
+        directory.lock();
+        directory.requireNoUnfinishedRestore();
+        SeedClient seeds = new SeedClient(environment, token, tls);
+        ClusterRecord existing = application.existingRecord();
+        ClusterRecord entered = existing != null ? existing : application.newRecord(seeds);
+        try {
+            if (existing == null) {
+                directory.writeRecord(entered);
+            }
+            storage =
+                    switch (application.planRecovery(entered).run(entered)) {
+                        case Opening.Recovered recovered -> recovered;
+                        case Opening.Refused(String reason) ->
+                                throw directory.refusal(
+                                        application.explainRefusal(entered, reason));
+                    };
+            application.checkStorage(entered, storage);
+            if (existing != null && existing.isJoined() && !isInStoredConfiguration(existing)) {
+                application.checkStillMember(existing, seeds);
+            }
+            record = application.updateFiles(entered, storage);
+        } catch (IOException failure) {
+            throw directory.unusable(failure);
+        }
+        incarnations = openIncarnations();
+        bootGuard = openBootGuard(storage);
+    }
+
+    private boolean isInStoredConfiguration(ClusterRecord own) {
+        return ClusterRecord.storedConfigurations(storage()).stream()
+                .anyMatch(members -> members.all().contains(own.memberId()));
+    }
+
+    private IncarnationFile openIncarnations() throws E {
+        Path file = directory.path().resolve(DataDirectory.PEERS);
+        try {
+            return IncarnationFile.openOrReset(file);
+        } catch (IOException damaged) {
+            throw directory.unreadable(file, damaged);
+        }
+    }
+
+    private BootGuard openBootGuard(Opening.Recovered recovered) throws E {
+        try {
+            return BootGuard.open(
+                    recovered.journal().disk(),
+                    recovered.identity(),
+                    Chance.system()::bits,
+                    environment.clock()::now);
+        } catch (IOException unusable) {
+            E refusal =
+                    directory.refusal(
+                            Objects.requireNonNullElse(unusable.getMessage(), unusable.toString()));
+            refusal.initCause(unusable);
+            throw refusal;
+        }
+    }
+
+    /**
+     * Creates the transport to the peers, which opens no socket before {@link #start}.
+     *
+     * @param initialCluster the text that peers compare in their handshake
+     * @param sockets those of the environment, unless the product serves more on the peer port
+     */
+    public GrpcTransport connect(
+            List<Address> listen,
+            String initialCluster,
+            TransportLimits limits,
+            Supplier<PeerSockets> sockets) {
+        Identity identity = storage().identity();
+        ServerId self = identity.memberId();
+        SortedMap<ServerId, List<Address>> peers = record().addresses().sockets();
+        peers.remove(self);
+        TransportSettings settings =
+                new TransportSettings(
+                        self,
+                        listen,
+                        peers,
+                        identity.clusterId(),
+                        identity.incarnation(),
+                        initialCluster,
+                        tls,
+                        limits);
+        transport =
+                new GrpcTransport(
+                        settings, Objects.requireNonNull(incarnations), bootGuard, sockets);
+        FormerMemberLookup.serve(transport, token);
+        // Seeds report only committed configurations, so the entry that added a listed member is.
+        if (record().addresses().urls().containsKey(self)) {
+            boolean isFounder = record().mode() == ClusterRecord.Mode.BEGUN;
+            transport.markAddedAt(isFounder ? 0 : storage().firstIndexWith(self));
+        }
+        return transport;
+    }
+
+    /**
+     * Starts the member, with the initial configuration of its record. See {@link Node#start}.
+     *
+     * @param peers the {@link #transport}, or a decorator of it
+     * @throws UncheckedIOException if a listen address cannot be bound
+     */
+    public <R> Node<R> start(
+            Config settings,
+            StateMachine<R> machine,
+            Transport peers,
+            Stop stop,
+            Function<ServerId, String> names,
+            VersionSupport versions) {
+        Config config = settings.withMembers(record().initialConfiguration());
+        electionTimeoutNanos = config.core().electionTimeoutMin();
+        try {
+            Node<R> started =
+                    Node.start(
+                            config,
+                            storage(),
+                            machine,
+                            peers,
+                            environment.clock(),
+                            stop,
+                            names,
+                            versions);
+            node = started;
+            storage = null;
+            return started;
+        } catch (UncheckedIOException unbound) {
+            storage = null; // The node has closed both.
+            transport = null;
+            throw unbound;
+        }
+    }
+
+    public HostEnvironment environment() {
+        return environment;
+    }
+
+    public ClusterRecord record() {
+        return Objects.requireNonNull(record);
+    }
+
+    /** The storage as it was recovered, until {@link #start} gives it to the member. */
+    public Opening.Recovered storage() {
+        return Objects.requireNonNull(storage);
+    }
+
+    public BootGuard bootGuard() {
+        return Objects.requireNonNull(bootGuard);
+    }
+
+    public GrpcTransport transport() {
+        return Objects.requireNonNull(transport);
+    }
+
+    /** Returns the number of members, learners included, in the recovered {@link #storage}. */
+    public int memberCount() {
+        List<Members> stored = ClusterRecord.storedConfigurations(storage());
+        return stored.isEmpty() ? record().knownMembers().size() : stored.getLast().all().size();
+    }
+
+    /** Waits until no proposal is pending, for at most an election timeout. */
+    public void drain() {
+        long startNanos = environment.clock().now();
+        while (Objects.requireNonNull(node).stats().proposalsPending() > 0
+                && environment.clock().now() - startNanos < electionTimeoutNanos) {
+            if (!environment.pause(DRAIN_POLL_INTERVAL)) {
+                return;
+            }
+        }
+    }
+
+    /** Passes on the leadership, so that closing costs the cluster no election. */
+    public HandOver handOver() {
+        return HandOver.attempt(Objects.requireNonNull(node), electionTimeoutNanos);
+    }
+
+    /**
+     * Closes the member unless it is closed, and then unlocks the directory.
+     *
+     * @throws UncheckedIOException if a file cannot be closed, or if a part is stuck, which leaves
+     *     the directory locked
+     */
+    @Override
+    public void close() {
+        if (node != null) {
+            node.close();
+        }
+        Closeable journal = storage == null ? null : storage.journal()::close;
+        try (directory;
+                journal) {
+            if (node == null && transport != null) {
+                transport.close();
+            }
+        } catch (IOException unclosed) {
+            throw new UncheckedIOException(unclosed);
+        }
+    }
+}

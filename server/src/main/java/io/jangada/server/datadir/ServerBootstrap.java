@@ -1,0 +1,317 @@
+package io.jangada.server.datadir;
+
+import io.jangada.database.DurableDatabase;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.ClusterRecord.KnownMember;
+import io.jangada.embedded.internal.host.ClusterRecord.Mode;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.HostApplication;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.RecoveryPlan;
+import io.jangada.embedded.internal.host.SeedClient;
+import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.NewCluster;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.server.config.MemberUrl;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.RaftShare;
+import io.jangada.server.peer.NettyPeerSockets;
+import io.jangada.transport.Addresses;
+import io.jangada.transport.Joining;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Holds the server's flags and its store against the directory that a {@link Host} opens. */
+public final class ServerBootstrap implements HostApplication<StartupException> {
+    private static final System.Logger LOG = System.getLogger(ServerBootstrap.class.getName());
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How long a joining member waits for its peers, which may be starting as well. */
+    private static final Duration PEER_START_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final String FORCED_AGAIN_WARNING =
+            "--force-new-cluster has no effect: it was already applied, and the member has not been"
+                    + " started without it since; remove the flag";
+
+    private final ServerConfig config;
+    private final StoreDirectory store;
+    private final Path path;
+    private final ServerDirectory directory;
+
+    /** The directory before this start has changed it. */
+    private final DirectoryLayout found;
+
+    private @Nullable MonitoredDisk recovering;
+
+    private ServerBootstrap(ServerConfig config, StoreDirectory store) {
+        this.config = config;
+        this.store = store;
+        this.path = config.dataDir();
+        this.directory = new ServerDirectory(path);
+        this.found = new DirectoryLayout(path);
+    }
+
+    /** Like {@link #open(ServerConfig, StoreDirectory)}, but closes the store again. */
+    public static Host<?> open(ServerConfig config) throws StartupException {
+        try (StoreDirectory store = new StoreDirectory(config, null)) {
+            return open(config, store);
+        }
+    }
+
+    /**
+     * Opens the host of the member that {@code config} describes, and {@code store}, which the
+     * caller closes in any case.
+     */
+    public static Host<?> open(ServerConfig config, StoreDirectory store) throws StartupException {
+        ServerBootstrap bootstrap = new ServerBootstrap(config, store);
+        Host<StartupException> host =
+                new Host<>(
+                        bootstrap.directory,
+                        HostEnvironment.system(NettyPeerSockets::new),
+                        config.cluster().token(),
+                        config.security().peers());
+        try {
+            host.open(bootstrap);
+            return host;
+        } catch (StoreDirectory.Refusal refused) {
+            throw refused.reason; // Recovery has released the storage.
+        } catch (StartupException | RuntimeException failed) {
+            try (host) {
+                throw failed;
+            }
+        }
+    }
+
+    @Override
+    public @Nullable ClusterRecord existingRecord() throws StartupException {
+        new EtcdPlaceholders(path).check();
+        if (config.forceNewCluster() && !directory.hasIdentity()) {
+            throw new StartupException(
+                    "--force-new-cluster needs the data of an existing member, but data directory "
+                            + path
+                            + " has none");
+        }
+        try {
+            found.arrange();
+        } catch (IOException failed) {
+            throw directory.unusable(failed);
+        }
+        ClusterRecord stored = directory.readRecord();
+        if (stored == null) {
+            // Releases before 0.3.0 write no record. Recovery compares this one with the identity.
+            return directory.hasIdentity() ? ServerRecords.ofInitialMember(config) : null;
+        }
+        checkMatchesFlags(stored);
+        return stored;
+    }
+
+    /**
+     * Rejects the data directory of another member, as far as the flags can show that. The flags do
+     * not determine the ID of a member that joined, and with {@code existing} they describe the
+     * current cluster instead of the initial one.
+     */
+    private void checkMatchesFlags(ClusterRecord bootstrap) throws StartupException {
+        if (bootstrap.mode() != Mode.BEGUN
+                || config.existing()
+                || RestoredDirectoryCheck.accepts(bootstrap, config)) {
+            return;
+        }
+        ClusterRecord fromFlags =
+                ServerRecords.ofInitialMember(
+                        config.cluster(), config.name(), bootstrap.restoreDigest());
+        if (!bootstrap.memberId().equals(fromFlags.memberId())) {
+            String difference =
+                    bootstrap.clusterId() == fromFlags.clusterId()
+                            ? "member %s, not %s"
+                                    .formatted(bootstrap.memberId(), fromFlags.memberId())
+                            : "cluster %x, not %x"
+                                    .formatted(bootstrap.clusterId(), fromFlags.clusterId());
+            throw new StartupException(
+                    "data directory %s belongs to %s; if the membership has changed since, start the member"
+                                    .formatted(config.dataDir(), difference)
+                            + " with --initial-cluster-state existing");
+        }
+    }
+
+    @Override
+    public ClusterRecord newRecord(SeedClient seeds) throws StartupException {
+        List<String> own = MemberUrl.texts(config.advertisePeerUrls());
+        return config.existing() ? join(seeds, own) : foundOrRejoin(seeds, own);
+    }
+
+    private ClusterRecord foundOrRejoin(SeedClient seeds, List<String> own) {
+        ClusterRecord initial = ServerRecords.ofInitialMember(config);
+        Joining cluster = seeds.findFormerCluster(initial, own);
+        ServerId self = cluster == null ? null : findByPeerUrls(cluster.addresses(), own);
+        if (cluster == null
+                || self == null
+                || (cluster.clusterId() == initial.clusterId()
+                        && self.equals(initial.memberId()))) {
+            return initial;
+        }
+        LOG.log(
+                Level.WARNING,
+                "the data directory is empty, but this member has run before as member %s of cluster %x; it founds no new cluster"
+                        .formatted(self, cluster.clusterId()));
+        return ClusterRecord.joined(cluster.initialCluster(), self, cluster);
+    }
+
+    /** Joins a cluster to which this member was already added, and asks the peers for its ID. */
+    private ClusterRecord join(SeedClient seeds, List<String> own) throws StartupException {
+        List<String> others =
+                config.cluster().peerUrls().entrySet().stream()
+                        .filter(member -> !member.getKey().equals(config.name()))
+                        .flatMap(member -> MemberUrl.texts(member.getValue()).stream())
+                        .toList();
+        if (others.isEmpty()) {
+            throw new StartupException(
+                    "--initial-cluster-state existing needs at least one other member in"
+                            + " --initial-cluster, which this member can ask for its ID");
+        }
+
+        Predicate<Joining> listsMember = seed -> findByPeerUrls(seed.addresses(), own) != null;
+        SeedClient.Query query = new SeedClient.Query(0, listsMember, CALL_TIMEOUT);
+        return switch (seeds.discover(others, query, PEER_START_TIMEOUT)) {
+            case SeedClient.Found(String by, Joining response) -> {
+                ServerId self = Objects.requireNonNull(findByPeerUrls(response.addresses(), own));
+                LOG.log(Level.INFO, "peer {0} reports that this member has the ID {1}", by, self);
+                yield ClusterRecord.joined(response.initialCluster(), self, response);
+            }
+            case SeedClient.NotFound(String by, _) ->
+                    throw notAdded(by + " lists no member with the peer URLs " + own);
+            case SeedClient.NoResponse(var failures) -> {
+                Map.Entry<String, IOException> last = failures.lastEntry();
+                String why = last.getValue().getMessage();
+                throw notAdded(last.getKey() + " did not return the member list: " + why);
+            }
+        };
+    }
+
+    private StartupException notAdded(String why) {
+        return new StartupException(
+                why
+                        + "; add this member first: jangada member add "
+                        + config.name()
+                        + " --peer-urls="
+                        + MemberUrl.join(config.advertisePeerUrls()));
+    }
+
+    private static @Nullable ServerId findByPeerUrls(Addresses addresses, List<String> own) {
+        for (Map.Entry<ServerId, List<String>> member : addresses.urls().entrySet()) {
+            if (new TreeSet<>(member.getValue()).equals(new TreeSet<>(own))) {
+                return member.getKey();
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public RecoveryPlan planRecovery(ClusterRecord record) throws StartupException, IOException {
+        boolean forceNow = config.forceNewCluster() && record.mode() != Mode.FORCED;
+        if (!forceNow) {
+            RemovalMarker.check(path, record);
+        }
+        if (config.forceNewCluster() && !forceNow) {
+            LOG.log(Level.WARNING, FORCED_AGAIN_WARNING);
+        }
+        new StoreLink(path)
+                .create(config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION);
+        MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
+        recovering = disk;
+        NewCluster forced = forceNow ? ForceNewCluster.of(record, config) : null;
+        return new RecoveryPlan(disk, walLimits(), () -> store.open(disk, !forceNow), forced);
+    }
+
+    /** Scales the WAL's queue and cache down to the heap. */
+    private static Limits walLimits() {
+        Limits defaults = Limits.DEFAULT;
+        RaftShare share = MemoryBudget.current().raftShare();
+        return new Limits(
+                defaults.segmentBytes(),
+                defaults.identifierBytes(),
+                defaults.payloadBytesMax(),
+                Math.min(defaults.queueBytesMax(), share.unwrittenBytes()),
+                defaults.batchBytesMax(),
+                Math.min(defaults.recentBytesMax(), share.cachedBytes()),
+                defaults.fetchesMax(),
+                defaults.chunkBytes());
+    }
+
+    @Override
+    public String explainRefusal(ClusterRecord record, String reason) {
+        return LostLogAdvice.append(
+                found.explainRefusal(store.explainRefusal(reason)), path, record);
+    }
+
+    @Override
+    public void checkStorage(ClusterRecord record, Opening.Recovered storage)
+            throws StartupException {
+        Objects.requireNonNull(recovering).endRecovery();
+        List<Members> stored = ClusterRecord.storedConfigurations(storage);
+        // Without a stored configuration, recovery accepts a lost snapshot only if it knows of
+        // peers.
+        boolean isOnlyVoter =
+                !stored.isEmpty()
+                        && stored.getLast().voters().stream().allMatch(record.memberId()::equals);
+        store.completeOpen(storage.identity(), !isOnlyVoter || !storage.isLost());
+        storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+    }
+
+    @Override
+    public void checkStillMember(ClusterRecord record, SeedClient seeds) throws StartupException {
+        if (seeds.confirmsRemoval(record, CALL_TIMEOUT)) {
+            throw StartupException.removed(
+                    "member %s was removed from the cluster before it had any data; delete %s and add the member again"
+                            .formatted(record.memberId(), path));
+        }
+    }
+
+    /** Writes the small files that are outdated, missing or damaged. */
+    @Override
+    public ClusterRecord updateFiles(ClusterRecord record, Opening.Recovered storage)
+            throws StartupException, IOException {
+        ClusterRecord current = afterRecovery(record, storage);
+        RestoredDirectoryCheck.warnings(current, config, storage)
+                .forEach(warning -> LOG.log(Level.WARNING, warning));
+        if (new DirectoryLayout(path).isBootstrapDamaged()) {
+            Path file = path.resolve(DataDirectory.MEMBER).resolve(DataDirectory.CLUSTER);
+            LOG.log(Level.WARNING, file + " is damaged; writing it again");
+        }
+        // First, because a member/ that has its own record disowns unmarked files.
+        DirectoryLayout.mark(path, storage.identity());
+        CorruptAlarmFile alarm = new CorruptAlarmFile(path);
+        alarm.write(alarm.read());
+        directory.writeRecord(current);
+        new EtcdPlaceholders(path).write(storage.identity().incarnation());
+        return current;
+    }
+
+    /** Forcing a new cluster rewrites the identity first, so another cluster ID there shows it. */
+    private ClusterRecord afterRecovery(ClusterRecord record, Opening.Recovered storage) {
+        long clusterId = storage.identity().clusterId();
+        if (clusterId != record.clusterId()) {
+            List<String> urls =
+                    ForceNewCluster.peerUrls(record, config, record.latestMembers(storage));
+            KnownMember alone = new KnownMember(record.memberId(), config.name(), urls);
+            return record.withClusterId(clusterId).withMode(Mode.FORCED, List.of(alone));
+        }
+        return record.mode() == Mode.FORCED && !config.forceNewCluster()
+                ? record.withMode(Mode.KEPT, record.knownMembers())
+                : record;
+    }
+}
