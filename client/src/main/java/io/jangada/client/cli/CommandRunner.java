@@ -6,10 +6,10 @@ import io.jangada.client.Client;
 import io.jangada.client.Maintenance;
 import io.jangada.client.Operation;
 import io.jangada.client.cli.args.CommandFlags;
+import io.jangada.client.cli.args.CommandParser;
 import io.jangada.client.cli.args.CompatibilityFlags;
 import io.jangada.client.cli.args.GlobalFlags;
-import io.jangada.client.cli.args.PicocliParser;
-import io.jangada.client.cli.args.PlainCommandParser;
+import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.command.AuthCommands;
 import io.jangada.client.cli.command.CheckCommands;
 import io.jangada.client.cli.command.EndpointCommands;
@@ -92,13 +92,12 @@ public final class CommandRunner {
     }
 
     private int dispatch(List<String> arguments) throws InterruptedException {
-        CommandFlags flags = PlainCommandParser.parse(arguments);
-        if (flags == null) {
-            flags = PicocliParser.parseOrPrintHelp(arguments, console);
+        CommandFlags flags = CommandParser.parse(arguments);
+        if (flags.asksForHelp()) {
+            console.out(ByteText.of(PicocliModel.helpPage(flags.command())));
+            return EXIT_SUCCESS;
         }
-        return flags == null
-                ? EXIT_SUCCESS
-                : run(flags.command().getFirst(), flags.command().getLast(), flags);
+        return run(flags.command().getFirst(), flags.command().getLast(), flags);
     }
 
     /** Dispatches a command. For a top-level command, {@code group} equals {@code command}. */
@@ -177,7 +176,7 @@ public final class CommandRunner {
                 && !flags.arguments().equals(List.of("zsh"))) {
             throw new CommandException("completion expects one argument, bash or zsh");
         }
-        console.out(ByteText.of(PicocliParser.completionScript()));
+        console.out(ByteText.of(PicocliModel.completionScript()));
     }
 
     private int run(

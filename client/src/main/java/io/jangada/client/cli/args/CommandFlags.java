@@ -30,6 +30,10 @@ public record CommandFlags(
         argumentsAfterDashes = List.copyOf(argumentsAfterDashes);
     }
 
+    public boolean asksForHelp() {
+        return values.containsKey(CommandSpecs.HELP_FLAG);
+    }
+
     /** Returns a boolean flag, which may appear before or after the command name. */
     public boolean isEnabled(String name) {
         return isEnabled(name, false);

@@ -33,12 +33,11 @@ public final class CommandSpecs {
                         .addSubcommand(AuthCommandSpecs.auth())
                         .addSubcommand(ClusterToolSpecs.check())
                         .addSubcommand(
-                                withExamples(
-                                        leaf(
+                                command(
                                                 "completion",
                                                 "<bash|zsh>",
-                                                "Prints a shell completion script."),
-                                        ". <(" + NAME + " completion bash)"))
+                                                "Prints a shell completion script.")
+                                        .addExamples(". <(" + NAME + " completion bash)"))
                         .addSubcommand(defrag())
                         .addSubcommand(ClusterToolSpecs.downgrade())
                         .addSubcommand(elect())
@@ -51,12 +50,11 @@ public final class CommandSpecs {
                         .addSubcommand(AuthCommandSpecs.role())
                         .addSubcommand(snapshot())
                         .addSubcommand(AuthCommandSpecs.user())
-                        .addSubcommand(leaf("version", "", "Prints the version."))
+                        .addSubcommand(command("version", "", "Prints the version."))
                         .addSubcommand(watch());
         addGlobalFlags(root);
         CompatibilityFlags.addTo(root);
-        withExamples(
-                root,
+        root.addExamples(
                 NAME + " put greeting hello",
                 NAME + " get greeting",
                 NAME + " get --prefix '' --keys-only",
@@ -77,156 +75,94 @@ public final class CommandSpecs {
     }
 
     private static void addGlobalFlags(CommandDefinition root) {
-        addInherited(
-                root,
+        root.addFlag(
                 listFlag(
                         "--endpoints",
                         "Connect to these comma-separated endpoints (default:"
                                 + " 127.0.0.1:2379).",
                         "<list>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--dial-timeout",
-                        "Give up on a connection attempt after this time (default: 2s).",
-                        "<time>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--command-timeout",
-                        "Give up on a request, including its retries, after this time (default:"
-                                + " 5s).",
-                        "<time>"));
-        addInherited(
-                root,
+        root.addString(
+                "--dial-timeout",
+                "Give up on a connection attempt after this time (default: 2s).",
+                "<time>");
+        root.addString(
+                "--command-timeout",
+                "Give up on a request, including its retries, after this time (default:" + " 5s).",
+                "<time>");
+        root.addFlag(
                 stringFlag(
                                 "--write-out",
                                 "Print results as simple, json, fields, protobuf or table (default:"
                                         + " simple).",
                                 "<format>")
                         .withShortName("-w"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--user", "Log in as this user (default: no user).", "<name[:password]>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--password",
-                        "Use this password for --user (default: prompt for it).",
-                        "<text>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--auth-jwt-token",
-                        "Send this token in place of logging in with --user (default: no token).",
-                        "<token>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--cacert",
-                        "Verify servers with the CA certificates in this PEM file (default: the"
-                                + " JDK's trust store).",
-                        "<file>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--cert",
-                        "Present this client certificate (PEM) to servers (default: none).",
-                        "<file>"));
-        addInherited(
-                root,
-                stringFlag(
-                        "--key",
-                        "Use this private key (PEM) for --cert (default: none).",
-                        "<file>"));
-        addInherited(
-                root,
-                booleanFlag(
-                        "--insecure-skip-tls-verify",
-                        "Use TLS without verifying the server's certificate. This is insecure."));
-        addInherited(
-                root,
-                booleanFlag(
-                        "--hex",
-                        "Print keys and values as \\xNN escapes, and IDs in hexadecimal."));
-        addInherited(root, booleanFlag(HELP_FLAG, "Print this help.").withShortName("-h"));
-    }
-
-    private static void addInherited(CommandDefinition root, FlagDefinition option) {
-        root.addInheritedFlag(option);
+        root.addString("--user", "Log in as this user (default: no user).", "<name[:password]>");
+        root.addString(
+                "--password", "Use this password for --user (default: prompt for it).", "<text>");
+        root.addString(
+                "--auth-jwt-token",
+                "Send this token in place of logging in with --user (default: no token).",
+                "<token>");
+        root.addString(
+                "--cacert",
+                "Verify servers with the CA certificates in this PEM file (default: the"
+                        + " JDK's trust store).",
+                "<file>");
+        root.addString(
+                "--cert",
+                "Present this client certificate (PEM) to servers (default: none).",
+                "<file>");
+        root.addString("--key", "Use this private key (PEM) for --cert (default: none).", "<file>");
+        root.addBoolean(
+                "--insecure-skip-tls-verify",
+                "Use TLS without verifying the server's certificate. This is insecure.");
+        root.addBoolean("--hex", "Print keys and values as \\xNN escapes, and IDs in hexadecimal.");
+        root.addFlag(booleanFlag(HELP_FLAG, "Print this help.").withShortName("-h"));
     }
 
     private static CommandDefinition get() {
         CommandDefinition get =
-                leaf("get", "<key> [range_end]", "Reads a key, or the keys in [key, range_end).");
-        addOption(get, consistencyFlag());
-        addOption(
-                get,
-                stringFlag(
-                        "--order",
-                        "Sort in ASCEND or DESCEND order (default: ASCEND).",
-                        "<order>"));
-        addOption(
-                get,
-                stringFlag(
-                        "--sort-by",
-                        "Sort by CREATE, KEY, MODIFY, VALUE or VERSION (default: KEY).",
-                        "<field>"));
-        addOption(
-                get,
-                stringFlag(
-                        "--limit", "Return at most this many keys (default: 0, no limit).", "<n>"));
-        addOption(get, booleanFlag("--prefix", "Read all keys that start with the given key."));
-        addOption(
-                get,
-                booleanFlag("--from-key", "Read all keys from the given key on, in byte order."));
-        addOption(
-                get,
-                stringFlag(
-                        "--rev",
-                        "Read the keys as they were at this revision (default: the latest).",
-                        "<revision>"));
-        addOption(get, booleanFlag("--keys-only", "Print only the keys."));
-        addOption(
-                get,
-                booleanFlag(
-                        "--stream",
-                        "Have the server send the range in parts. Needs Jangada or etcd 3.7."));
-        addOption(
-                get,
-                booleanFlag("--count-only", "Print only the number of keys. Requires -w fields."));
-        addOption(
-                get,
-                booleanFlag("--print-value-only", "Print only the values. Requires -w simple."));
-        addOption(
-                get,
-                stringFlag(
-                        "--min-create-rev",
-                        "Return only keys created at or after this revision (default: no bound).",
-                        "<n>"));
-        addOption(
-                get,
-                stringFlag(
-                        "--max-create-rev",
-                        "Return only keys created at or before this revision (default: no bound).",
-                        "<n>"));
-        addOption(
-                get,
-                stringFlag(
-                        "--min-mod-rev",
-                        "Return only keys last modified at or after this revision (default: no"
-                                + " bound).",
-                        "<n>"));
-        addOption(
-                get,
-                stringFlag(
-                        "--max-mod-rev",
-                        "Return only keys last modified at or before this revision (default: no"
-                                + " bound).",
-                        "<n>"));
-        return withExamples(
-                get,
+                command(
+                        "get",
+                        "<key> [range_end]",
+                        "Reads a key, or the keys in [key, range_end).");
+        get.addFlag(consistencyFlag());
+        get.addString("--order", "Sort in ASCEND or DESCEND order (default: ASCEND).", "<order>");
+        get.addString(
+                "--sort-by",
+                "Sort by CREATE, KEY, MODIFY, VALUE or VERSION (default: KEY).",
+                "<field>");
+        get.addString("--limit", "Return at most this many keys (default: 0, no limit).", "<n>");
+        get.addBoolean("--prefix", "Read all keys that start with the given key.");
+        get.addBoolean("--from-key", "Read all keys from the given key on, in byte order.");
+        get.addString(
+                "--rev",
+                "Read the keys as they were at this revision (default: the latest).",
+                "<revision>");
+        get.addBoolean("--keys-only", "Print only the keys.");
+        get.addBoolean(
+                "--stream", "Have the server send the range in parts. Needs Jangada or etcd 3.7.");
+        get.addBoolean("--count-only", "Print only the number of keys. Requires -w fields.");
+        get.addBoolean("--print-value-only", "Print only the values. Requires -w simple.");
+        get.addString(
+                "--min-create-rev",
+                "Return only keys created at or after this revision (default: no bound).",
+                "<n>");
+        get.addString(
+                "--max-create-rev",
+                "Return only keys created at or before this revision (default: no bound).",
+                "<n>");
+        get.addString(
+                "--min-mod-rev",
+                "Return only keys last modified at or after this revision (default: no"
+                        + " bound).",
+                "<n>");
+        get.addString(
+                "--max-mod-rev",
+                "Return only keys last modified at or before this revision (default: no"
+                        + " bound).",
+                "<n>");
+        return get.addExamples(
                 NAME + " get greeting",
                 NAME + " get --prefix user/ --limit 10",
                 NAME + " get a m                 # from a up to, but not including, m",
@@ -234,19 +170,15 @@ public final class CommandSpecs {
     }
 
     private static CommandDefinition put() {
-        CommandDefinition put = leaf("put", "<key> [value]", "Writes a value to a key.");
-        addOption(
-                put,
-                stringFlag(
-                        "--lease",
-                        "Attach the key to the lease with this hexadecimal ID (default: 0, no"
-                                + " lease).",
-                        "<id>"));
-        addOption(put, booleanFlag("--prev-kv", "Print the previous key and value."));
-        addOption(put, booleanFlag("--ignore-value", "Keep the key's current value."));
-        addOption(put, booleanFlag("--ignore-lease", "Keep the key's current lease."));
-        return withExamples(
-                put,
+        CommandDefinition put = command("put", "<key> [value]", "Writes a value to a key.");
+        put.addString(
+                "--lease",
+                "Attach the key to the lease with this hexadecimal ID (default: 0, no" + " lease).",
+                "<id>");
+        put.addBoolean("--prev-kv", "Print the previous key and value.");
+        put.addBoolean("--ignore-value", "Keep the key's current value.");
+        put.addBoolean("--ignore-lease", "Keep the key's current lease.");
+        return put.addExamples(
                 NAME + " put greeting hello",
                 NAME + " put picture < picture.png  # the value from standard input",
                 NAME + " put -- greeting --hello    # a value that starts with a dash");
@@ -254,18 +186,15 @@ public final class CommandSpecs {
 
     private static CommandDefinition del() {
         CommandDefinition del =
-                leaf("del", "<key> [range_end]", "Deletes a key, or the keys in [key, range_end).");
-        addOption(del, booleanFlag("--prefix", "Delete all keys that start with the given key."));
-        addOption(
-                del,
-                booleanFlag("--from-key", "Delete all keys from the given key on, in byte order."));
-        addOption(del, booleanFlag("--prev-kv", "Print the deleted keys and values."));
-        addOption(
-                del,
-                booleanFlag(
-                        "--range", "Delete [key, range_end) without the 2-second safety delay."));
-        return withExamples(
-                del,
+                command(
+                        "del",
+                        "<key> [range_end]",
+                        "Deletes a key, or the keys in [key, range_end).");
+        del.addBoolean("--prefix", "Delete all keys that start with the given key.");
+        del.addBoolean("--from-key", "Delete all keys from the given key on, in byte order.");
+        del.addBoolean("--prev-kv", "Print the deleted keys and values.");
+        del.addBoolean("--range", "Delete [key, range_end) without the 2-second safety delay.");
+        return del.addExamples(
                 NAME + " del greeting",
                 NAME + " del --prefix user/ --prev-kv",
                 NAME + " del a m --range");
@@ -273,7 +202,7 @@ public final class CommandSpecs {
 
     private static CommandDefinition txn() {
         CommandDefinition txn =
-                leaf(
+                command(
                         "txn",
                         "",
                         "Runs a transaction that it reads from standard input.",
@@ -283,9 +212,8 @@ public final class CommandSpecs {
                         "A comparison has the form value(\"key\") = \"text\". Its target is value,"
                             + " mod, create, version or lease, and its operator is =, !=, > or <. A"
                             + " request is a get, put or del command.");
-        addOption(txn, interactiveFlag("Print a prompt before each list."));
-        return withExamples(
-                txn,
+        txn.addFlag(interactiveFlag("Print a prompt before each list."));
+        return txn.addExamples(
                 NAME + " txn --interactive",
                 "printf 'create(\"k\") = \"0\"\\n\\nput k first\\n\\nget k\\n\\n' | "
                         + NAME
@@ -294,166 +222,143 @@ public final class CommandSpecs {
 
     private static CommandDefinition compaction() {
         CommandDefinition compaction =
-                leaf("compaction", "<revision>", "Compacts the key history before a revision.");
+                command("compaction", "<revision>", "Compacts the key history before a revision.");
         compaction.addAlias("compact");
-        addOption(
-                compaction,
-                booleanFlag(
-                        "--physical",
-                        "Wait until the compacted history has been removed from storage."));
-        return withExamples(compaction, NAME + " compaction 1234");
+        compaction.addBoolean(
+                "--physical", "Wait until the compacted history has been removed from storage.");
+        return compaction.addExamples(NAME + " compaction 1234");
     }
 
     private static CommandDefinition endpoint() {
         CommandDefinition endpoint =
-                group("endpoint", "status|health|hashkv", "Inspects each endpoint.");
+                command("endpoint", "status|health|hashkv", "Inspects each endpoint.");
         CommandDefinition hashKv =
-                leaf("endpoint hashkv", "", "Prints a hash of each endpoint's key history.");
-        addOption(
-                hashKv,
-                stringFlag(
-                        "--rev",
-                        "Hash the history up to this revision (default: the latest).",
-                        "<revision>"));
-        addInherited(
-                endpoint, booleanFlag("--cluster", "Use the endpoints of all cluster members."));
-        return withExamples(
-                endpoint.addSubcommand(hashKv)
-                        .addSubcommand(
-                                leaf(
-                                        "endpoint health",
-                                        "",
-                                        "Checks that each endpoint serves reads and has no alarm."))
-                        .addSubcommand(
-                                leaf(
-                                        "endpoint status",
-                                        "",
-                                        "Prints each endpoint's versions, size and Raft state.")),
-                NAME + " endpoint status -w table",
-                NAME + " endpoint health --cluster");
+                command("endpoint hashkv", "", "Prints a hash of each endpoint's key history.");
+        hashKv.addString(
+                "--rev",
+                "Hash the history up to this revision (default: the latest).",
+                "<revision>");
+        endpoint.addBoolean("--cluster", "Use the endpoints of all cluster members.");
+        return endpoint.addSubcommand(hashKv)
+                .addSubcommand(
+                        command(
+                                "endpoint health",
+                                "",
+                                "Checks that each endpoint serves reads and has no alarm."))
+                .addSubcommand(
+                        command(
+                                "endpoint status",
+                                "",
+                                "Prints each endpoint's versions, size and Raft state."))
+                .addExamples(
+                        NAME + " endpoint status -w table", NAME + " endpoint health --cluster");
     }
 
     private static CommandDefinition lease() {
         CommandDefinition lease =
-                group(
+                command(
                         "lease",
                         "grant|revoke|timetolive|list|keep-alive",
                         "Manages leases, which delete their keys unless renewed.");
         CommandDefinition timeToLive =
-                leaf(
+                command(
                         "lease timetolive",
                         "<id>",
                         "Prints the remaining time to live (TTL) of a lease.");
-        addOption(timeToLive, booleanFlag("--keys", "Also print the keys attached to the lease."));
+        timeToLive.addBoolean("--keys", "Also print the keys attached to the lease.");
         CommandDefinition keepAlive =
-                leaf("lease keep-alive", "<id>", "Keeps renewing a lease until interrupted.");
-        addOption(keepAlive, booleanFlag("--once", "Renew the lease once and exit."));
-        return withExamples(
-                lease.addSubcommand(
-                                leaf(
-                                        "lease grant",
-                                        "<seconds>",
-                                        "Creates a lease with a TTL in seconds."))
-                        .addSubcommand(keepAlive)
-                        .addSubcommand(leaf("lease list", "", "Lists all leases."))
-                        .addSubcommand(
-                                leaf(
-                                        "lease revoke",
-                                        "<id>",
-                                        "Revokes a lease and deletes its keys."))
-                        .addSubcommand(timeToLive),
-                NAME + " lease grant 60",
-                NAME + " put --lease=694d5765fc71500b worker/1 here",
-                NAME + " lease keep-alive 694d5765fc71500b",
-                NAME + " lease timetolive 694d5765fc71500b --keys",
-                NAME + " lease revoke 694d5765fc71500b");
+                command("lease keep-alive", "<id>", "Keeps renewing a lease until interrupted.");
+        keepAlive.addBoolean("--once", "Renew the lease once and exit.");
+        return lease.addSubcommand(
+                        command(
+                                "lease grant",
+                                "<seconds>",
+                                "Creates a lease with a TTL in seconds."))
+                .addSubcommand(keepAlive)
+                .addSubcommand(command("lease list", "", "Lists all leases."))
+                .addSubcommand(
+                        command("lease revoke", "<id>", "Revokes a lease and deletes its keys."))
+                .addSubcommand(timeToLive)
+                .addExamples(
+                        NAME + " lease grant 60",
+                        NAME + " put --lease=694d5765fc71500b worker/1 here",
+                        NAME + " lease keep-alive 694d5765fc71500b",
+                        NAME + " lease timetolive 694d5765fc71500b --keys",
+                        NAME + " lease revoke 694d5765fc71500b");
     }
 
     private static CommandDefinition lock() {
         CommandDefinition lock =
-                leaf(
+                command(
                         "lock",
                         "<name> [-- <program> [arguments]]",
                         "Acquires a named lock and holds it until interrupted.",
                         "If a program is given, runs it with ETCD_LOCK_KEY and ETCD_LOCK_REV set,"
                                 + " releases the lock when it exits, and returns its exit status.");
-        addOption(
-                lock,
-                stringFlag(
-                        "--ttl",
-                        "Release the lock this many seconds after its holder stops renewing it"
-                                + " (default: 10).",
-                        "<n>"));
-        return withExamples(lock, NAME + " lock reports -- ./write-reports --all");
+        lock.addString(
+                "--ttl",
+                "Release the lock this many seconds after its holder stops renewing it"
+                        + " (default: 10).",
+                "<n>");
+        return lock.addExamples(NAME + " lock reports -- ./write-reports --all");
     }
 
     private static CommandDefinition elect() {
         CommandDefinition elect =
-                leaf(
+                command(
                         "elect",
                         "<name> <proposal>",
                         "Campaigns in an election and leads until interrupted.");
-        addOption(
-                elect,
-                stringFlag(
-                        "--ttl",
-                        "End the leadership this many seconds after the leader stops renewing it"
-                                + " (default: 60).",
-                        "<n>"));
-        addOption(
-                elect,
+        elect.addString(
+                "--ttl",
+                "End the leadership this many seconds after the leader stops renewing it"
+                        + " (default: 60).",
+                "<n>");
+        elect.addFlag(
                 booleanFlag("--listen", "Do not campaign; print the leader whenever it changes.")
                         .withShortName("-l"));
-        return withExamples(elect, NAME + " elect boss here:8080", NAME + " elect -l boss");
+        return elect.addExamples(NAME + " elect boss here:8080", NAME + " elect -l boss");
     }
 
     private static CommandDefinition alarm() {
-        return withExamples(
-                group("alarm", "list|disarm", "Manages alarms, such as NOSPACE.")
-                        .addSubcommand(leaf("alarm disarm", "", "Clears all alarms."))
-                        .addSubcommand(leaf("alarm list", "", "Lists the active alarms.")),
-                NAME + " alarm list");
+        return command("alarm", "list|disarm", "Manages alarms, such as NOSPACE.")
+                .addSubcommand(command("alarm disarm", "", "Clears all alarms."))
+                .addSubcommand(command("alarm list", "", "Lists the active alarms."))
+                .addExamples(NAME + " alarm list");
     }
 
     private static CommandDefinition defrag() {
         CommandDefinition defrag =
-                leaf(
+                command(
                         "defrag",
                         "",
                         "Defragments each endpoint to release unused space.",
                         "An etcd member serves no requests meanwhile; a Jangada member keeps"
                                 + " serving.");
-        addOption(defrag, booleanFlag("--cluster", "Defragment all cluster members."));
-        return withExamples(defrag, NAME + " defrag --cluster");
+        defrag.addBoolean("--cluster", "Defragment all cluster members.");
+        return defrag.addExamples(NAME + " defrag --cluster");
     }
 
     private static CommandDefinition watch() {
         CommandDefinition watch =
-                leaf(
+                command(
                         "watch",
                         "<key> [range_end] [-- <program> [arguments]]",
                         "Prints changes to a key or a range until interrupted.",
                         "If a program is given, runs it for each event with ETCD_WATCH_REVISION,"
                             + " ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE set.");
-        addOption(watch, booleanFlag("--prefix", "Watch all keys that start with the given key."));
-        addOption(watch, booleanFlag("--prev-kv", "Also print the previous key and value."));
-        addOption(
-                watch,
-                stringFlag(
-                        "--rev",
-                        "Start with the changes of this revision (default: the next change).",
-                        "<revision>"));
-        addOption(
-                watch,
-                booleanFlag(
-                        "--progress-notify",
-                        "Print the server's periodic progress notifications."));
-        addOption(
-                watch,
+        watch.addBoolean("--prefix", "Watch all keys that start with the given key.");
+        watch.addBoolean("--prev-kv", "Also print the previous key and value.");
+        watch.addString(
+                "--rev",
+                "Start with the changes of this revision (default: the next change).",
+                "<revision>");
+        watch.addBoolean(
+                "--progress-notify", "Print the server's periodic progress notifications.");
+        watch.addFlag(
                 interactiveFlag(
                         "Read watch and progress commands from standard input, one per line."));
-        return withExamples(
-                watch,
+        return watch.addExamples(
                 NAME + " watch greeting",
                 NAME + " watch --prefix user/ --rev 5 -w json",
                 NAME + " watch greeting -- sh -c 'echo $ETCD_WATCH_VALUE'");
@@ -461,90 +366,88 @@ public final class CommandSpecs {
 
     private static CommandDefinition member() {
         CommandDefinition member =
-                group(
+                command(
                         "member",
                         "list|add|remove|update|promote",
                         "Manages the members of the cluster.");
         CommandDefinition add =
-                leaf(
+                command(
                         "member add",
                         "<name> --peer-urls=<url,...>",
                         "Adds a member and prints the settings to start it with.",
                         "The new member becomes a voter as soon as it has caught up.");
-        addOption(add, peerUrlsFlag());
-        addOption(
-                add,
-                booleanFlag(
-                        "--learner",
-                        "Add the member as a learner, which does not vote until it is promoted."));
-        CommandDefinition list = leaf("member list", "", "Lists the members of the cluster.");
-        addOption(list, consistencyFlag());
+        add.addFlag(peerUrlsFlag());
+        add.addBoolean(
+                "--learner",
+                "Add the member as a learner, which does not vote until it is promoted.");
+        CommandDefinition list = command("member list", "", "Lists the members of the cluster.");
+        list.addFlag(consistencyFlag());
         CommandDefinition update =
-                leaf(
+                command(
                         "member update",
                         "<id> --peer-urls=<url,...>",
                         "Changes the peer URLs of a member.");
-        addOption(update, peerUrlsFlag());
-        return withExamples(
-                member.addSubcommand(add)
-                        .addSubcommand(list)
-                        .addSubcommand(
-                                leaf("member promote", "<id>", "Promotes a learner to a voter."))
-                        .addSubcommand(
-                                leaf(
-                                        "member readmit",
-                                        "<id>",
-                                        "Re-admits a member whose data was wiped, rolled back or"
-                                                + " cloned."))
-                        .addSubcommand(
-                                leaf(
-                                        "member remove",
-                                        "<id>",
-                                        "Removes a member, which then shuts down."))
-                        .addSubcommand(update),
-                NAME + " member list -w table",
-                NAME + " member add d --peer-urls=http://10.0.0.4:2380",
-                NAME + " member update 8e9e05c52164694d --peer-urls=http://10.0.0.5:2380",
-                NAME + " member promote 8e9e05c52164694d",
-                NAME + " member remove 8e9e05c52164694d");
+        update.addFlag(peerUrlsFlag());
+        return member.addSubcommand(add)
+                .addSubcommand(list)
+                .addSubcommand(command("member promote", "<id>", "Promotes a learner to a voter."))
+                .addSubcommand(
+                        command(
+                                "member readmit",
+                                "<id>",
+                                "Re-admits a member whose data was wiped, rolled back or"
+                                        + " cloned."))
+                .addSubcommand(
+                        command(
+                                "member remove",
+                                "<id>",
+                                "Removes a member, which then shuts down."))
+                .addSubcommand(update)
+                .addExamples(
+                        NAME + " member list -w table",
+                        NAME + " member add d --peer-urls=http://10.0.0.4:2380",
+                        NAME + " member update 8e9e05c52164694d --peer-urls=http://10.0.0.5:2380",
+                        NAME + " member promote 8e9e05c52164694d",
+                        NAME + " member remove 8e9e05c52164694d");
     }
 
     private static CommandDefinition moveLeader() {
-        return withExamples(
-                leaf(
+        return command(
                         "move-leader",
                         "<id>",
                         "Transfers leadership to another member.",
-                        "The endpoints must include the current leader."),
-                NAME + " --endpoints 10.0.0.1:2379,10.0.0.2:2379 move-leader 8e9e05c52164694d");
+                        "The endpoints must include the current leader.")
+                .addExamples(
+                        NAME
+                                + " --endpoints 10.0.0.1:2379,10.0.0.2:2379 move-leader"
+                                + " 8e9e05c52164694d");
     }
 
     private static CommandDefinition snapshot() {
         CommandDefinition snapshot =
-                group(
+                command(
                         "snapshot",
                         "save|status|restore",
                         "Saves, inspects and restores backups.",
                         "status and restore work on a file and need no cluster.",
                         "For their flags, run: " + NAME + " snapshot restore --help");
+        snapshot.addLauncherCommands("status", "restore");
         CommandDefinition save =
-                leaf(
+                command(
                         "snapshot save",
                         "<filename>",
                         "Saves a snapshot of one endpoint's store to a file.",
                         "There is no timeout unless --command-timeout is given.");
-        addOption(
-                save,
-                stringFlag(
-                        "--backup-format",
-                        "Set the file format. etcd's tools can restore only etcd (default:"
-                                + " the member's --backup-format).",
-                        "<etcd|jangada>"));
-        return withExamples(
-                snapshot.addSubcommand(save),
-                NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
-                NAME + " snapshot status backup.db -w table",
-                NAME + " snapshot restore backup.db --data-dir new.jangada");
+        save.addString(
+                "--backup-format",
+                "Set the file format. etcd's tools can restore only etcd (default:"
+                        + " the member's --backup-format).",
+                "<etcd|jangada>");
+        return snapshot.addSubcommand(save)
+                .addExamples(
+                        NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
+                        NAME + " snapshot status backup.db -w table",
+                        NAME + " snapshot restore backup.db --data-dir new.jangada");
     }
 
     private static FlagDefinition consistencyFlag() {
@@ -563,28 +466,15 @@ public final class CommandSpecs {
                 "<url,...>");
     }
 
-    /** Creates a runnable command, which accepts any number of positional arguments. */
-    static CommandDefinition leaf(String path, String synopsis, String... description) {
-        return group(path, synopsis, description);
-    }
-
-    /** Creates a command that only groups subcommands. */
-    static CommandDefinition group(String path, String synopsis, String... description) {
+    /** Creates the command whose words are {@code path}. */
+    static CommandDefinition command(String path, String synopsis, String... description) {
         return new CommandDefinition(
                 path.substring(path.lastIndexOf(' ') + 1),
                 NAME + " " + path + " [flags] " + synopsis,
                 List.of(description));
     }
 
-    static CommandDefinition withExamples(CommandDefinition command, String... lines) {
-        return command.addExamples(List.of(lines));
-    }
-
-    static void addOption(CommandDefinition command, FlagDefinition flag) {
-        command.addFlag(flag);
-    }
-
-    static FlagDefinition booleanFlag(String name, String description) {
+    private static FlagDefinition booleanFlag(String name, String description) {
         return new FlagDefinition(List.of(name), ValueType.BOOLEAN, "", description);
     }
 
@@ -592,7 +482,7 @@ public final class CommandSpecs {
         return booleanFlag("--interactive", description).withShortName("-i");
     }
 
-    static FlagDefinition stringFlag(String name, String description, String label) {
+    private static FlagDefinition stringFlag(String name, String description, String label) {
         return new FlagDefinition(List.of(name), ValueType.STRING, label, description);
     }
 

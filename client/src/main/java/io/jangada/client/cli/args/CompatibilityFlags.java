@@ -36,7 +36,7 @@ public final class CompatibilityFlags {
     }
 
     private static void addHidden(CommandDefinition root, ValueType type, String... names) {
-        root.addInheritedFlag(new FlagDefinition(List.of(names), type, "", ""));
+        root.addFlag(new FlagDefinition(List.of(names), type, "", ""));
     }
 
     /**

@@ -18,6 +18,10 @@ record FlagDefinition(List<String> names, ValueType type, String label, String d
         LIST
     }
 
+    boolean takesValue() {
+        return type != ValueType.BOOLEAN;
+    }
+
     String longName() {
         return names.getLast();
     }

@@ -1,15 +1,19 @@
 package io.jangada.client.cli.args;
 
+import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ScopeType;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
-/** Builds picocli's model from the command definitions. */
+/**
+ * Renders the help pages and the completion script with picocli. Nothing else loads picocli, whose
+ * classes are too old for the JVM's AOT cache.
+ */
 public final class PicocliModel {
     private static final List<String> ROOT_FOOTER =
             List.of(
@@ -22,15 +26,37 @@ public final class PicocliModel {
 
     /** Builds the whole command tree. */
     public static CommandLine all() {
-        return of(CommandSpecs.root());
+        return HelpRenderer.install(spec(CommandSpecs.root())).setInterpolateVariables(false);
     }
 
-    static CommandLine of(CommandDefinition command) {
-        return HelpRenderer.install(spec(command))
-                .setExpandAtFiles(false)
-                .setOverwrittenOptionsAllowed(true)
-                .setAllowOptionsAsOptionParameters(true)
-                .setInterpolateVariables(false);
+    /** Returns the help page of the command with these full words. */
+    public static String helpPage(List<String> words) {
+        CommandLine command = all();
+        for (String word : words) {
+            command = subcommand(command, word);
+        }
+        return command.getUsageMessage(CommandLine.Help.Ansi.OFF);
+    }
+
+    /** Returns the completion script, which works in both bash and zsh. */
+    public static String completionScript() {
+        CommandLine commands = all();
+        // The launcher passes these to the server module, so only their names are known here.
+        addNames(
+                commands,
+                List.of("server", "demo", "verify", "repair", "certificates", "replay", "help"));
+        for (CommandDefinition group : CommandSpecs.root().subcommands()) {
+            addNames(subcommand(commands, group.name()), group.launcherCommands());
+        }
+        return AutoComplete.bash(CommandSpecs.NAME, commands);
+    }
+
+    private static CommandLine subcommand(CommandLine parent, String name) {
+        return Objects.requireNonNull(parent.getSubcommands().get(name));
+    }
+
+    private static void addNames(CommandLine parent, List<String> names) {
+        names.forEach(name -> parent.addSubcommand(name, CommandSpec.create()));
     }
 
     private static CommandSpec spec(CommandDefinition command) {
@@ -45,23 +71,10 @@ public final class PicocliModel {
                 .sortOptions(true)
                 .customSynopsis(command.synopsis())
                 .footer(footer(command).toArray(String[]::new));
-        if (command.subcommands().isEmpty()) {
-            spec.addPositional(
-                    PositionalParamSpec.builder()
-                            .index("0..*")
-                            .arity("0..*")
-                            .type(List.class)
-                            .auxiliaryTypes(String.class)
-                            .hidden(true)
-                            .build());
-        }
         for (CommandDefinition subcommand : command.subcommands()) {
             spec.addSubcommand(subcommand.name(), spec(subcommand));
         }
         for (FlagDefinition flag : command.flags()) {
-            spec.addOption(option(flag).build());
-        }
-        for (FlagDefinition flag : command.inheritedFlags()) {
             spec.addOption(option(flag).scopeType(ScopeType.INHERIT).build());
         }
         return spec;

@@ -3,7 +3,7 @@ package io.jangada.client.cli.command;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Watcher;
-import io.jangada.client.cli.args.PicocliParser;
+import io.jangada.client.cli.args.CommandParser;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -89,7 +89,7 @@ public final class InteractiveWatchCommand {
             throw new CommandException("command type or key is not provided");
         }
         List<String> arguments = words.subList(1, words.size());
-        return WatchCommand.of(PicocliParser.parseEmbedded("watch", arguments), environment);
+        return WatchCommand.of(CommandParser.parseEmbedded("watch", arguments), environment);
     }
 
     private void startWatch(WatchCommand command, ExecutorService threads)

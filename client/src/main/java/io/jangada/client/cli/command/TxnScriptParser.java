@@ -5,8 +5,7 @@ import io.jangada.client.Compare.Property;
 import io.jangada.client.Compare.Relation;
 import io.jangada.client.Operation;
 import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.PicocliParser;
-import io.jangada.client.cli.args.PlainCommandParser;
+import io.jangada.client.cli.args.CommandParser;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
@@ -75,9 +74,8 @@ public record TxnScriptParser(CommandConsole console, boolean interactive) {
     }
 
     private static CommandFlags parseFlags(String name, List<String> arguments, String line) {
-        CommandFlags plain = PlainCommandParser.parseEmbedded(name, arguments);
         try {
-            return plain != null ? plain : PicocliParser.parseEmbedded(name, arguments);
+            return CommandParser.parseEmbedded(name, arguments);
         } catch (CommandException syntaxError) {
             throw new CommandException(
                     "invalid txn request: " + line + " (" + syntaxError.getMessage() + ")");

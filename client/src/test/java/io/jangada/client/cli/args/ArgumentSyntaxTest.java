@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.cli.text.ByteText;
+import io.jangada.client.cli.text.CommandException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import picocli.CommandLine.ParameterException;
 
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.Map;
  */
 final class ArgumentSyntaxTest {
     private static CommandFlags parse(String... arguments) {
-        return PicocliParser.flags(PicocliParser.parse(PicocliModel.all(), List.of(arguments)));
+        return CommandParser.parse(List.of(arguments));
     }
 
     private static GlobalFlags settings(String... arguments) {
@@ -48,6 +47,10 @@ final class ArgumentSyntaxTest {
                     --password --hex=1 get k | get | --password | --hex=1 | [k]
                     get k --prefix=1 | get | --prefix | true | [k]
                     get k --prefix=F | get | --prefix | false | [k]
+                    txn -iwjson | txn | --write-out | json | []
+                    get k --limit 1 --limit=2 | get | --limit | 2 | [k]
+                    member | member | --help | true | []
+                    get --unknown -h | get | --help | true | []
                     txn -i=t | txn | --interactive | true | []
                     put --prev-kv -- --hex=1 -w | put | --prev-kv | true | [--hex=1, -w]
                     put k -5 --prev-kv | put | --prev-kv | true | [k, -5]
@@ -70,11 +73,14 @@ final class ArgumentSyntaxTest {
                 "--prefix get del",
                 "--unknown get del",
                 "de k",
+                "--endpoints defrag",
+                "put --lease -- k v",
+                "lease -",
                 "snapshot s f",
                 "get k --prefix=yes"
             })
     void rejectsAmbiguousCommandLine(String line) {
-        assertThatThrownBy(() -> parse(line.split(" "))).isInstanceOf(ParameterException.class);
+        assertThatThrownBy(() -> parse(line.split(" "))).isInstanceOf(CommandException.class);
     }
 
     @Test

@@ -12,8 +12,6 @@ import io.jangada.client.internal.Endpoint;
 
 import org.junit.jupiter.api.Test;
 
-import picocli.CommandLine.ParseResult;
-
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +22,7 @@ import java.util.Map;
 final class GlobalFlagsTest {
 
     private static GlobalFlags settings(Map<String, String> environment, String... arguments) {
-        return GlobalFlags.of(
-                PicocliParser.flags(PicocliModel.all().parseArgs(arguments)), environment);
+        return GlobalFlags.of(CommandParser.parse(List.of(arguments)), environment);
     }
 
     private static boolean usesTls(GlobalFlags settings, String endpoint) {
@@ -53,8 +50,7 @@ final class GlobalFlagsTest {
     }
 
     private static ClientTlsConfig destinationTls(String flag) {
-        ParseResult root = PicocliModel.all().parseArgs("make-mirror", flag, "h:1");
-        CommandFlags flags = PicocliParser.flags(root);
+        CommandFlags flags = CommandParser.parse(List.of("make-mirror", flag, "h:1"));
         CommandConsole console =
                 new CommandConsole(InputStream.nullInputStream(), System.out, System.err);
         return new MirrorCommand(

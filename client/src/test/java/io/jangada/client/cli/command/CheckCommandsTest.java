@@ -15,8 +15,7 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.cli.args.CommandFlags;
-import io.jangada.client.cli.args.PicocliModel;
-import io.jangada.client.cli.args.PicocliParser;
+import io.jangada.client.cli.args.CommandParser;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.testing.BackgroundCommand;
 import io.jangada.client.testing.FakeServer;
@@ -72,7 +71,7 @@ final class CheckCommandsTest {
             Check check,
             String... flags)
             throws Exception {
-        CommandFlags parsed = PicocliParser.flags(PicocliModel.all().parseArgs(flags));
+        CommandFlags parsed = CommandParser.parse(List.of(flags));
         try (Client client = Client.connect(endpoint);
                 BackgroundCommand running =
                         BackgroundCommand.start(console -> {

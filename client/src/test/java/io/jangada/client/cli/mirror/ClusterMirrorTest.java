@@ -9,9 +9,8 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 import io.jangada.client.cli.args.CommandFlags;
+import io.jangada.client.cli.args.CommandParser;
 import io.jangada.client.cli.args.GlobalFlags;
-import io.jangada.client.cli.args.PicocliModel;
-import io.jangada.client.cli.args.PicocliParser;
 import io.jangada.client.testing.BackgroundCommand;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Reject;
@@ -258,13 +257,12 @@ final class ClusterMirrorTest {
             client.put("a/1", "x");
             client.put("a/2", "x");
             CommandFlags flags =
-                    PicocliParser.flags(
-                            PicocliModel.all()
-                                    .parseArgs(
-                                            "make-mirror",
-                                            "--prefix=a/",
-                                            "--dest-prefix=o/",
-                                            address(port)));
+                    CommandParser.parse(
+                            List.of(
+                                    "make-mirror",
+                                    "--prefix=a/",
+                                    "--dest-prefix=o/",
+                                    address(port)));
             GlobalFlags settings = GlobalFlags.of(flags, Map.of());
             try (BackgroundCommand mirror =
                     BackgroundCommand.start(console -> {

@@ -1,0 +1,244 @@
+package io.jangada.client.cli.args;
+
+import io.jangada.client.cli.text.ByteText;
+import io.jangada.client.cli.text.CommandException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Parses a command line against {@link CommandSpecs}, with etcdctl's syntax and errors. It first
+ * finds the command words, which may be abbreviated, and then gives all other arguments to that
+ * command, wherever they stand.
+ */
+public final class CommandParser {
+    private static final String END_OF_FLAGS = "--";
+
+    private final List<String> words = new ArrayList<>();
+    private final Map<String, FlagDefinition> knownFlags = new HashMap<>();
+    private final Map<String, Object> values = new HashMap<>();
+    private final Deque<String> unread;
+    private final boolean isWholeLine;
+    private CommandDefinition command;
+
+    /** The first unknown flag or command. A request for help overrides it. */
+    private @Nullable CommandException unknown;
+
+    private CommandParser(CommandDefinition root, List<String> arguments) {
+        this.unread = new ArrayDeque<>(arguments);
+        this.isWholeLine = root.isGroup();
+        this.command = root;
+        addFlagsOf(root);
+    }
+
+    /**
+     * Parses a whole command line. One that names only a group of commands asks for help.
+     *
+     * @throws CommandException on a syntax error
+     */
+    public static CommandFlags parse(List<String> arguments) {
+        return new CommandParser(CommandSpecs.root(), arguments).read();
+    }
+
+    /**
+     * Parses the arguments of a command on a line of {@code txn} or {@code watch -i}.
+     *
+     * @throws CommandException on a syntax error
+     */
+    public static CommandFlags parseEmbedded(String name, List<String> arguments) {
+        return new CommandParser(CommandSpecs.embeddedCommand(name), arguments).read();
+    }
+
+    private CommandFlags read() {
+        readCommandWords();
+        List<String> positional = new ArrayList<>();
+        while (!unread.isEmpty()) {
+            String argument = unread.remove();
+            if (argument.equals(END_OF_FLAGS)) {
+                break;
+            }
+            if (isFlag(argument)) {
+                readFlag(argument);
+            } else {
+                positional.add(readPositional(argument));
+            }
+        }
+        unread.forEach(argument -> positional.add(readPositional(argument)));
+        if (unknown != null && !values.containsKey(CommandSpecs.HELP_FLAG)) {
+            throw unknown;
+        }
+        if (command.isGroup()) {
+            values.put(CommandSpecs.HELP_FLAG, true);
+        }
+        return new CommandFlags(words, values, positional, List.copyOf(unread));
+    }
+
+    /** Takes the command words out of the arguments. */
+    private void readCommandWords() {
+        List<String> others = new ArrayList<>();
+        List<String> assumedToTakeAWord = new ArrayList<>();
+        while (command.isGroup() && !unread.isEmpty()) {
+            String argument = unread.remove();
+            CommandDefinition subcommand = command.subcommand(argument);
+            if (subcommand != null) {
+                command = subcommand;
+                words.add(subcommand.name());
+                addFlagsOf(subcommand);
+            } else if (argument.equals("help")) {
+                others.addFirst(CommandSpecs.HELP_FLAG);
+            } else if (isFlag(argument)) {
+                others.add(argument);
+                if (!unread.isEmpty() && mayTakeNext(argument)) {
+                    others.add(unread.remove());
+                    if (!isFlag(others.getLast())) {
+                        assumedToTakeAWord.add(argument);
+                    }
+                }
+            } else {
+                others.add(argument);
+                break;
+            }
+        }
+        others.reversed().forEach(unread::addFirst);
+        for (String flag : assumedToTakeAWord) {
+            if (!takesValue(flag)) {
+                // etcdctl would run "--prefix get del" as "del --prefix get".
+                noteUnknownFlag(flag);
+            }
+        }
+    }
+
+    private void addFlagsOf(CommandDefinition definition) {
+        for (FlagDefinition flag : definition.flags()) {
+            flag.names().forEach(name -> knownFlags.put(name, flag));
+        }
+    }
+
+    /** A flag of a later command word is not known yet; etcdctl assumes that it has a value. */
+    private boolean mayTakeNext(String flag) {
+        boolean hasValue = flag.contains("=") || (!flag.startsWith("--") && flag.length() > 2);
+        return !hasValue && (!knownFlags.containsKey(flag) || takesValue(flag));
+    }
+
+    private boolean takesValue(String name) {
+        FlagDefinition flag = knownFlags.get(name);
+        return flag != null && flag.takesValue();
+    }
+
+    private boolean isFlag(String argument) {
+        if (argument.startsWith("--")) {
+            return !argument.equals(END_OF_FLAGS);
+        }
+        return argument.startsWith("-")
+                && argument.length() > 1
+                && (command.isGroup() || !isNegativeNumber(argument));
+    }
+
+    private static boolean isNegativeNumber(String argument) {
+        try {
+            var unused = Double.parseDouble(argument);
+            return true;
+        } catch (NumberFormatException notDecimal) {
+            return argument.matches("-(0[xX]|#)\\p{XDigit}+");
+        }
+    }
+
+    private String readPositional(String argument) {
+        if (command.isGroup()) {
+            noteUnknown("unknown command " + ByteText.quote(argument) + " for \"" + path() + "\"");
+        }
+        return argument;
+    }
+
+    private void readFlag(String argument) {
+        String name =
+                argument.startsWith("--") ? argument.split("=", 2)[0] : argument.substring(0, 2);
+        String attached = argument.substring(name.length());
+        FlagDefinition flag = knownFlags.get(name);
+        if (flag == null) {
+            noteUnknownFlag(argument);
+        } else if (attached.startsWith("=")) {
+            set(flag, attached.substring(1));
+        } else if (!flag.takesValue()) {
+            set(flag, "true");
+            if (!attached.isEmpty()) {
+                unread.addFirst("-" + attached); // Short flags may share a dash.
+            }
+        } else if (attached.isEmpty() && !isValueNext()) {
+            throw syntaxError("flag needs an argument: " + String.join(", ", flag.names()));
+        } else {
+            set(flag, attached.isEmpty() ? unread.remove() : attached);
+        }
+    }
+
+    /**
+     * With an empty variable, {@code --endpoints $LIST defrag} must fail and not print the help.
+     */
+    private boolean isValueNext() {
+        String next = unread.peek();
+        return next != null
+                && !next.equals(END_OF_FLAGS)
+                && command.subcommands().stream().noneMatch(each -> each.isNamed(next));
+    }
+
+    private void set(FlagDefinition flag, String text) {
+        Object value =
+                switch (flag.type()) {
+                    case BOOLEAN -> parseBoolean(flag, text);
+                    case STRING -> text;
+                    case LIST -> withItems(flag, text);
+                };
+        values.put(flag.longName(), value);
+    }
+
+    private List<Object> withItems(FlagDefinition flag, String text) {
+        List<Object> items = new ArrayList<>();
+        if (values.get(flag.longName()) instanceof List<?> earlier) {
+            items.addAll(earlier);
+        }
+        items.addAll(List.of(text.split(",")));
+        return items;
+    }
+
+    private boolean parseBoolean(FlagDefinition flag, String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "t", "1" -> true;
+            case "false", "f", "0", "" -> false;
+            default -> {
+                String reason =
+                        "strconv.ParseBool: parsing " + ByteText.quote(text) + ": invalid syntax";
+                String names = String.join(", ", flag.names());
+                throw syntaxError(CommandFlags.invalidArgumentMessage(text, names, reason));
+            }
+        };
+    }
+
+    private void noteUnknownFlag(String argument) {
+        noteUnknown(
+                argument.startsWith("--")
+                        ? "unknown flag: " + argument.split("=", 2)[0]
+                        : "unknown shorthand flag: '" + argument.charAt(1) + "' in " + argument);
+    }
+
+    private void noteUnknown(String message) {
+        if (unknown == null) {
+            unknown = syntaxError(message);
+        }
+    }
+
+    private CommandException syntaxError(String message) {
+        return new CommandException(
+                isWholeLine ? message + "\nRun '" + path() + " --help' for usage." : message);
+    }
+
+    private String path() {
+        return (CommandSpecs.NAME + " " + String.join(" ", words)).strip();
+    }
+}
