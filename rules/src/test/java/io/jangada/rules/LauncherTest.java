@@ -31,6 +31,7 @@ final class LauncherTest {
     void createClone() throws IOException {
         sandbox = new ScriptSandbox(folder, TOOLS);
         sandbox.copy("jangada");
+        sandbox.copy("build-clone.sh");
         sandbox.write("pom.xml", "<project/>");
         sandbox.write("client/src/main/java/Main.java", "class Main {}");
     }
@@ -65,6 +66,7 @@ final class LauncherTest {
         "home/.sdkman/candidates/java/25.0.3-tem, 25.0.3"
     })
     void findsJdkInStandardDirectories(String where, String version) throws Exception {
+        Files.delete(sandbox.tree().resolve("build-clone.sh"));
         Path jdk = sandbox.jdk(where, version);
         assertThat(run("java-home")).isEqualTo(new Run(0, jdk + "\n", ""));
     }
@@ -290,6 +292,7 @@ final class LauncherTest {
         "--skip-hash-check snap rest -- f --key, server, snapshot restore --skip-hash-check -- f"
                 + " --key",
         "-wjson snapshot stat f, server, snapshot status -wjson f",
+        "--auth-jwt-token t snapshot status f, server, snapshot status f",
         "snapshot s f, client, snapshot s f",
         "--user snapshot role list, client, --user snapshot role list",
         "-w table snapshot status f, server, snapshot status -w table f",

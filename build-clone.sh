@@ -1,0 +1,150 @@
+#!/bin/bash
+# Builds a clone whose sources have changed, and trains the AOT caches. ./jangada and dist/assemble source this file; the
+# packages do not contain it. It uses the launcher's functions, and its variables root, jdk, client_cache and server_cache.
+# shellcheck disable=SC2154
+
+# The stamp carries the start time of the last build, so a source saved during that build counts as newer.
+# Unlike the -nt of bash 3.2, find compares fractions of a second.
+is_stale() {
+  local stamp=$root/target/built
+  [[ ! -e $stamp || $(command -p find -H "$root"/{,*/}pom.xml "$root"/*/src/{main,trace} -newer "$stamp" ! -name '.*' 2>&1) ]]
+}
+
+build_if_stale() {
+  is_stale || return 0
+  type -P mvn >/dev/null || fail "cannot build: no mvn on the PATH; install Apache Maven 3.8.7 or newer"
+  { mkdir -p "$root/target" && : >"$root/target/building"; } 2>/dev/null \
+    || fail "cannot build: the folder is not writable: $root/target"
+  lock_build
+  if is_stale; then build; fi
+  unlock_build
+}
+
+lock_build() {
+  if type -P flock >/dev/null; then
+    exec 9>"$root/target/build.lock"
+    flock -n 9 && return
+    printf 'jangada: another build of this clone is running, waiting for it\n' >&2
+    flock 9
+    return
+  fi
+  until mkdir "$root/target/build.lock.d" 2>/dev/null; do
+    local owner=''
+    read -r owner 2>/dev/null <"$root/target/build.lock.d/owner"
+    if [[ $owner ]] && ! kill -0 "$owner" 2>/dev/null; then
+      rm -rf "$root/target/build.lock.d"
+    else
+      sleep 1
+    fi
+  done
+  printf '%s\n' $$ >"$root/target/build.lock.d/owner"
+}
+
+# The JVM that replaces this shell must not inherit the lock.
+unlock_build() {
+  exec 9>&-
+  rm -rf "$root/target/build.lock.d"
+}
+
+build() {
+  local log=$root/target/build.log line
+  printf 'jangada: building (a minute or two, longer when Maven has to download)\n' >&2
+  : >"$root/target/building"
+  rm -rf "$root"/*/target/staged
+  # Tests, lint and Error Prone belong to ./check.
+  if JAVA_HOME=$jdk MAVEN_OPTS='-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED' mvn -f "$root/pom.xml" --batch-mode --no-transfer-progress -Dstyle.color=never \
+    -Dmaven.test.skip=true -Dxlint=-Xlint:none -Derrorprone=-Xlint:none -Dstaging.path=/staged package 2>&1 </dev/null \
+    | while IFS= read -r line; do
+      printf '%s\n' "$line" >&3
+      if [[ -t 2 && $line == *'Building Jangada'*']' ]]; then
+        printf '\r\033[K%s' "jangada: ${line#*] }" >&2
+      fi
+    done 3>"$log"; then
+    [[ ! -t 2 ]] || printf '\r\033[K' >&2
+    install_staged
+    create_client_aot_cache "$root/target"
+    create_server_aot_cache "$root/target"
+    mv "$root/target/building" "$root/target/built"
+    printf 'jangada: built\n' >&2
+    return
+  fi
+  [[ ! -t 2 ]] || printf '\r\033[K' >&2
+  fail "$(describe_build_failure "$log")"
+}
+
+# Replaces the previous build, only now that the new one is complete. Renaming leaves the open files of running members intact.
+install_staged() {
+  local staged target jar old
+  for staged in "$root"/*/target/staged; do
+    target=${staged%/staged}
+    if [[ -d $staged/lib ]]; then
+      [[ ! -e $target/lib ]] || mv "$target/lib" "$staged/lib.old" || fail "cannot replace $target/lib"
+      mv "$staged/lib" "$target/lib" || fail "cannot replace $target/lib"
+    fi
+    for jar in "$staged"/*.jar; do
+      mv -f "$jar" "$target/" || fail "cannot replace $target/${jar##*/}"
+      # The jar of another version would be found before this one.
+      for old in "$target"/*-[0-9]*.jar; do
+        [[ ${old##*/} == "${jar##*/}" ]] || rm -f "$old"
+      done
+    done
+    rm -rf "$staged"
+  done
+}
+
+# Creates the AOT cache for client commands, by running the common ones. If that fails or the JVM crashes, client commands
+# start without it. The argument is a folder for the log.
+create_client_aot_cache() {
+  local -a flags
+  local cache=$client_cache
+  rm -f "$cache"
+  set_client_flags
+  # Cached adapters are machine code for this CPU, as in the cache for members.
+  flags+=(-XX:-AOTAdapterCaching)
+  if "$jdk/bin/java" "${flags[@]}" -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$1/train.log" \
+    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path client)" io.jangada.client.cli.Training \
+    >"$1/client-training.log" 2>&1 </dev/null && [[ -e $cache.new ]]; then
+    mv "$cache.new" "$cache"
+  else
+    rm -f "$cache.new" "$cache.new.config"
+  fi
+}
+
+# Creates the AOT cache for members, by running a small cluster under load. With it, members start with their classes
+# linked, and compile their hot methods without profiling them first. The argument is a folder for temporary files.
+create_server_aot_cache() {
+  local -a flags
+  local cache=$server_cache folder=$1/training
+  rm -rf "$cache" "$folder"
+  set_program_flags server
+  # Cached adapters are machine code for this CPU, and JDK 25 runs them unchecked on any other (JDK-8388703).
+  flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
+  if (
+    unset "${!ETCD_@}"
+    "$jdk/bin/java" "${flags[@]}" -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$1/train.log" \
+      "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path server)" io.jangada.server.Training "$folder" 20
+  ) >"$1/training.log" 2>&1 </dev/null && [[ -e $cache.new ]]; then
+    mv "$cache.new" "$cache"
+  else
+    rm -f "$cache.new"
+  fi
+  rm -rf "$folder"
+}
+
+# Summarizes the common build failures in one sentence. The log has the details.
+describe_build_failure() {
+  local text first='' line=$'[^\n]*'
+  local network='Could not transfer|Unknown host|Temporary failure in name|Connection refused|in offline mode|Network is unreachable|timed out'
+  local disk='(No space left on device|Permission denied|Read-only file system|AccessDenied|not writable)'
+  local compile_error="\\[ERROR] ($line\\.java$line)" any_error="\\[ERROR] ($line)"
+  text=$(<"$1")
+  if [[ $text =~ $network ]]; then
+    printf 'cannot build: Maven cannot download what it needs, is there a network? Details: %s\n' "$1"
+  elif [[ $text =~ $disk ]]; then
+    printf 'cannot build: %s. Details: %s\n' "${BASH_REMATCH[1]}" "$1"
+  else
+    # Prefer the location of a compile error to the heading above it.
+    if [[ $text =~ $compile_error || $text =~ $any_error ]]; then first=${BASH_REMATCH[1]}; fi
+    printf 'cannot build: %s. Details: %s\n' "${first:-Maven failed}" "$1"
+  fi
+}

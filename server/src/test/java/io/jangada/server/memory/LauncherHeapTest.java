@@ -1,0 +1,40 @@
+package io.jangada.server.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.List;
+
+/** The launcher repeats two heap formulas, so that a member in a container starts only one JVM. */
+final class LauncherHeapTest {
+    private static final String SCRIPT =
+            """
+            source ../jangada
+            limit=$1
+            find_memory_limit() { limit_mib=$limit; }
+            add_memory_flags "$0"
+            printf '%s\\n' "${flags[@]}"
+            """;
+
+    @ParameterizedTest
+    @ValueSource(longs = {256, 300, 384, 511, 512, 1000, 1024, 8192, 65_536})
+    void launcherComputesTheSameHeaps(long limitMib) throws IOException {
+        long limit = limitMib << 20;
+        assertThat(options("server", limitMib))
+                .containsAll(HeapSizing.options(limit, MemoryBudget.heapShare(limit)));
+        long tool = HeapSizing.inMemoryStoreHeapBytes(MemoryBudget.BYTES_MIN, limit, true);
+        assertThat(options("verify", limitMib)).contains("-Xmx" + (tool >> 20) + "m");
+    }
+
+    private static List<String> options(String command, long limitMib) throws IOException {
+        ProcessBuilder bash = new ProcessBuilder("/bin/bash", "-c", SCRIPT, command, "" + limitMib);
+        bash.environment().clear();
+        try (BufferedReader output = bash.redirectErrorStream(true).start().inputReader()) {
+            return output.lines().toList();
+        }
+    }
+}
