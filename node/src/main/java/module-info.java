@@ -10,4 +10,6 @@ module io.jangada.node {
     exports io.jangada.node.storage;
     exports io.jangada.node.internal.thread to
             io.jangada.embedded;
+    exports io.jangada.node.internal.wire to
+            io.jangada.transport;
 }

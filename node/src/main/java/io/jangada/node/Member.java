@@ -245,14 +245,14 @@ public final class Member<R> {
         RaftStepper recorder = config.blackBoxBytes() == 0 ? RaftStepper.OFF : flightRecorder;
         journal.start(new JournalEvents(), clock::now);
         SnapshotExporter exporter =
-                applier.durable() == null
-                        ? null
-                        : new SnapshotExporter(
+                machine instanceof DurableStateMachine
+                        ? new SnapshotExporter(
                                 journal.disk(),
                                 journal.snapshots().chunkBytes(),
                                 config.snapshots().bytesPerSecond(),
                                 inbox,
-                                wakes.snapshot());
+                                wakes.snapshot())
+                        : null;
         this.snapshotWorker =
                 new SnapshotWorker(
                         journal.snapshots(),
@@ -295,7 +295,7 @@ public final class Member<R> {
                         startupGate,
                         new CommitHint(journal.disk(), storage.identity()),
                         () -> read(ReadMode.READ_INDEX));
-        this.sessions = new SessionProposer<>(this, applier.sessions().hasCodec());
+        this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
     }
 
     private static <R> StateMachine<R> adapt(
@@ -423,12 +423,12 @@ public final class Member<R> {
 
     /** See {@link Node#sessionStats}. */
     public SessionStats sessionStats() {
-        return applier.sessions().stats();
+        return applier.entries().sessions().stats();
     }
 
     /** Sets the observer of session requests, in place of any earlier one. */
     public void observeSessions(SessionObserver observer) {
-        applier.sessions().observe(observer);
+        applier.entries().sessions().observe(observer);
     }
 
     /**
@@ -899,7 +899,7 @@ public final class Member<R> {
                 proposals.pending(),
                 proposals.failedCount(),
                 driver.leaderChanges(),
-                applier.duplicates(),
+                applier.entries().duplicates(),
                 inbox.dropped(),
                 journal.bytes(),
                 snapshotWorker.downloadProgress().bytes(),
@@ -925,7 +925,7 @@ public final class Member<R> {
                 driver.unappliedBytes(),
                 journal.queuedBytes(),
                 journal.recentBytes(),
-                applier.trackedBoots());
+                applier.entries().trackedBoots());
     }
 
     /**

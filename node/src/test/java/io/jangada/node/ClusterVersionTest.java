@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -184,7 +185,7 @@ class ClusterVersionTest {
     void leaderDropsForwardedRaise() {
         start(NEW, NEW, HELD);
         VirtualMember leader = caughtUpLeader();
-        Payload raise = NodeState.raiseCommand(2, cluster.members()).toPayload();
+        Payload raise = EntryCodec.encode(new NodeCommand.RaiseVersion(2, cluster.members().all()));
         Message forward =
                 new Message.Forward(leader.member.status().currentTerm(), Sizes.of(raise.size()));
         leader.member

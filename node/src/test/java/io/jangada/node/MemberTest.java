@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -278,7 +279,9 @@ class MemberTest {
         VirtualMember leader = world.leader();
         List<Payload> bad =
                 List.of(
-                        new ProposalId(new ServerId(9), 1, 1).wrap(Bytes.owned(new byte[1 << 17])),
+                        EntryCodec.encode(
+                                new ProposalId(new ServerId(9), 1, 1),
+                                Bytes.owned(new byte[1 << 17])),
                         new Payload(Payload.Kind.COMMAND, Bytes.utf8("without an origin")),
                         Payload.NO_OP);
         for (Payload payload : bad) {

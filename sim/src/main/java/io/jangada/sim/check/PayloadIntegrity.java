@@ -1,13 +1,14 @@
 package io.jangada.sim.check;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.List;
 
 /**
  * I20: a member sends an entry with the payload that was first appended, so corruption never
@@ -21,7 +22,10 @@ final class PayloadIntegrity extends Invariant {
     @Override
     @Nullable String onSend(ClusterView sight, ShadowMember server, Frame frame) {
         if (!(frame.message() instanceof Message.AppendEntries append)) {
-            return checkCopies(sight, server, RepairFrames.copies(frame));
+            return PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
+                            && repair.message() instanceof RepairMessage.EntryResponse copies
+                    ? checkCopies(sight, server, copies)
+                    : null;
         }
         Entries entries = append.entries();
         for (int i = 0; i < entries.count(); i++) {
@@ -34,10 +38,11 @@ final class PayloadIntegrity extends Invariant {
     }
 
     private static @Nullable String checkCopies(
-            ClusterView sight, ShadowMember server, List<RepairFrames.Copy> copies) {
-        for (RepairFrames.Copy copy : copies) {
-            if (!wasAppended(sight, copy.index(), copy.term(), copy.payload())) {
-                return describe(server, copy.index(), copy.term());
+            ClusterView sight, ShadowMember server, RepairMessage.EntryResponse copies) {
+        for (int i = 0; i < copies.payloads().size(); i++) {
+            long index = copies.first() + i;
+            if (!wasAppended(sight, index, copies.entryTerm(), copies.payloads().get(i))) {
+                return describe(server, index, copies.entryTerm());
             }
         }
         return null;

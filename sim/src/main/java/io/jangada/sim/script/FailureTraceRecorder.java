@@ -1,5 +1,6 @@
 package io.jangada.sim.script;
 
+import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Input;
@@ -124,7 +125,10 @@ public final class FailureTraceRecorder implements Witness {
             states.put(done.id, state);
             for (Output output : done.outputs) {
                 if (output instanceof Output.Send(var to, var message)) {
-                    sent.add(new Sent(to.value(), text(Codec.encode(CoreMessages.of(message)))));
+                    sent.add(
+                            new Sent(
+                                    to.value(),
+                                    text(Codec.encode(PeerCodec.withLeaderRound(message)))));
                 } else {
                     others.add(RaftTraceFormatter.format(output));
                 }

@@ -1,5 +1,6 @@
 package io.jangada.sim.script;
 
+import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -202,7 +203,7 @@ public final class ScriptRecorder implements Witness {
             case Output.Append append ->
                     server.appends.add(new PendingAppend(append.write(), append.entries()));
             case Output.Send(var to, var message) ->
-                    sent.put(new MessageKey(id, to, CoreMessages.of(message)), now);
+                    sent.put(new MessageKey(id, to, PeerCodec.withLeaderRound(message)), now);
             case Output.Restore ignored -> markUnreproducible(id + " restores a snapshot");
             case Output.Commit ignored -> {}
             case Output.FetchSnapshot ignored -> {}

@@ -1,5 +1,7 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.node.storage.Payload;
@@ -9,7 +11,6 @@ import io.jangada.raft.Raft;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,8 +31,6 @@ import java.util.TreeMap;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class SessionLifetimeCheck {
-    private static final int NODE_COMMAND_HEADER_BYTES = 3 * Long.BYTES;
-    private static final int EXPIRY_TYPE = 2;
 
     /** The readings of all members' clocks at one moment. */
     public static final class Moment {
@@ -135,12 +134,13 @@ public final class SessionLifetimeCheck {
     void onStep(
             SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
         if (input instanceof Input.Propose
-                && isExpiry(payloads.getFirst())
+                && EntryCodec.decode(payloads.getFirst())
+                        instanceof NodeCommand.ExpireSessions command
                 && outputs.stream().anyMatch(Output.Append.class::isInstance)) {
             long index = raft.status().lastLogIndex();
             proposedExpiries.put(
                     new EntryId(index, raft.term(index)),
-                    new Expiry(host.number, now(), lastUsedIndexes(payloads.getFirst())));
+                    new Expiry(host.number, now(), command.lastUsedIndexes()));
         }
         while (committedIndex < raft.status().commitIndex()) {
             long index = ++committedIndex;
@@ -149,23 +149,6 @@ public final class SessionLifetimeCheck {
                 committedExpiries.put(index, expiry);
             }
         }
-    }
-
-    /** A node command has the member id 0, then the version, then the type. */
-    private static boolean isExpiry(Payload payload) {
-        ByteBuffer header = payload.bytes().buffer().slice();
-        return payload.kind() == Payload.Kind.COMMAND
-                && header.getLong(0) == 0
-                && header.getLong(2 * Long.BYTES) == EXPIRY_TYPE;
-    }
-
-    private static List<Long> lastUsedIndexes(Payload expiry) {
-        List<Long> indexes = new ArrayList<>();
-        ByteBuffer body = expiry.bytes().slice(NODE_COMMAND_HEADER_BYTES, expiry.size()).buffer();
-        while (body.hasRemaining()) {
-            indexes.add(body.getLong());
-        }
-        return indexes;
     }
 
     void onExecuted(long index, SessionId id) {

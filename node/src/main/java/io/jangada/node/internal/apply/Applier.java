@@ -1,49 +1,32 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Clock;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.Outcome;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.MissingCodecException;
-import io.jangada.node.internal.session.SessionApplier;
-import io.jangada.node.internal.session.SessionReply;
-import io.jangada.node.internal.wire.Fragment;
-import io.jangada.node.internal.wire.NodeCommand;
-import io.jangada.node.internal.wire.ProposalId;
-import io.jangada.node.internal.wire.SessionCommand;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
-import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -51,6 +34,10 @@ import java.util.function.LongUnaryOperator;
  * It completes this member's proposals (matched by proposal id) and reads (matched by read index),
  * always after the state machine has published the batch that they belong to. Between two batches
  * it takes snapshots, and it restores a snapshot when one replaces log entries.
+ *
+ * <p>This class decides when these happen. {@link EntryApplier} knows what an entry does. The
+ * constructor chooses a {@link MachineAdapter} and a {@link SnapshotCapture} for the kind of state
+ * machine.
  *
  * <p>The driver fills the work queue and bounds its size in bytes. A turn, and with it a batch,
  * ends at a time limit, so that a backlog does not hold back the results of entries that are
@@ -65,23 +52,10 @@ public final class Applier<R> implements Part {
     private record EntryBatch(long first, List<Payload> payloads, LongUnaryOperator terms)
             implements Work {}
 
-    private record Rebase(Snapshot checkpoint) implements Work {}
+    private record Rebase(Checkpointer checkpointer, Position position) implements Work {}
 
     /** {@code bytesBefore} is the value of {@link #queuedBytes} when it was queued. */
     private record Restore(SnapshotChunkQueue chunks, long bytesBefore) implements Work {}
-
-    private record WaitingRead(long readIndex, PendingReads.ReadBatch batch) {}
-
-    /**
-     * An applied proposal of this member.
-     *
-     * @param result what the state machine returned for it, if anything
-     * @param deliver answers the caller; false if the caller already has an answer
-     */
-    private record Completion<R>(
-            PendingProposals.PendingProposal<R> pending,
-            @Nullable R result,
-            BooleanSupplier deliver) {}
 
     /** What the apply thread is doing, for the message when the state machine throws. */
     private enum Activity {
@@ -99,32 +73,19 @@ public final class Applier<R> implements Part {
     }
 
     private final StateMachine<R> machine;
-
-    /** Both are null unless the state machine is durable. The first is then {@link #machine}. */
-    private final @Nullable DurableMachineAdapter<R> durable;
-
-    private final @Nullable Checkpointer checkpointer;
+    private final MachineAdapter<R> adapter;
+    private final SnapshotCapture capture;
+    private final OwnState own;
+    private final EntryApplier<R> entries;
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
-    private final ServerId self;
-    private final long boot;
     private final DriverInbox inbox;
     private final Runnable wake;
     private final Clock clock;
     private final long turnNanosMax;
-    private final NodeState state;
-    private final SessionApplier<R> sessions;
-    private DeduplicationTable deduplication = new DeduplicationTable();
-    private FragmentAssembler fragments = new FragmentAssembler();
-
-    /** The newest fragment of this member's incomplete command after the last batch, or null. */
-    private volatile @Nullable Fragment ownFragment;
-
-    private final PriorityQueue<WaitingRead> waitingReads =
-            new PriorityQueue<>(Comparator.comparingLong(WaitingRead::readIndex));
-    private ArrayList<Work> incomingWork = new ArrayList<>();
+    private final WaitingReads waitingReads = new WaitingReads();
+    private final List<Work> incomingWork = new ArrayList<>();
     private final ArrayDeque<Work> queue = new ArrayDeque<>();
-    private ArrayList<WaitingRead> incomingReads = new ArrayList<>();
 
     /** The restorer of the snapshot that is being restored, or null. */
     private @Nullable Loader restorer;
@@ -143,7 +104,6 @@ public final class Applier<R> implements Part {
 
     private final SnapshotGuard snapshotGuard;
     private final BackupRequests backups;
-    private final SnapshotTrigger snapshotTrigger;
     private volatile long lastApplied;
     private volatile long lingerNanos;
     private volatile long snapshotBytes;
@@ -164,8 +124,6 @@ public final class Applier<R> implements Part {
      */
     private boolean cutShort;
 
-    private long duplicates;
-
     private final MachineDamage damage;
     private final PatchMailbox patches;
 
@@ -173,9 +131,6 @@ public final class Applier<R> implements Part {
     private long queuedBytes;
 
     private long reportedBytes;
-
-    /** Whether the current batch has an entry other than a whole command of the application. */
-    private boolean batchConcernsDriver;
 
     public Applier(
             StateMachine<R> machine,
@@ -190,28 +145,22 @@ public final class Applier<R> implements Part {
             Clock clock,
             long turnNanosMax,
             Runnable wake) {
-        this.state = state;
         this.machine = machine;
-        if (machine instanceof DurableMachineAdapter<R> adapter) {
-            this.durable = adapter;
-            this.checkpointer =
-                    new Checkpointer(adapter, snapshotGuard, inbox, wake, this::withOwnState);
-            this.sessions =
-                    new SessionApplier<>(
-                            adapter.machine(), state.sessions(), adapter.savedResults());
+        this.own = new OwnState(state, snapshotTrigger);
+        if (machine instanceof DurableMachineAdapter<R> durable) {
+            this.adapter = durable;
+            this.capture = new Checkpointer(durable, snapshotGuard, inbox, wake, own);
         } else {
-            this.durable = null;
-            this.checkpointer = null;
-            this.sessions = new SessionApplier<>(machine, state.sessions());
+            this.adapter = new MachineAdapter.InMemory<>(machine);
+            this.capture = new FullSnapshotCapture(machine, own, snapshotGuard, inbox);
         }
-        this.damage = new MachineDamage(durable == null ? null : durable.machine());
-        this.patches = new PatchMailbox(durable == null ? null : durable.machine(), inbox, wake);
+        this.entries =
+                new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
+        this.damage = new MachineDamage(adapter);
+        this.patches = new PatchMailbox(adapter, inbox, wake);
         this.proposals = proposals;
         this.reads = reads;
-        this.self = self;
-        this.boot = boot;
         this.inbox = inbox;
-        this.snapshotTrigger = snapshotTrigger;
         this.snapshotGuard = snapshotGuard;
         this.backups = new BackupRequests(machine, snapshotGuard, clock, wake);
         this.clock = clock;
@@ -221,32 +170,33 @@ public final class Applier<R> implements Part {
 
     /** Queues committed payloads, the first of which has index {@code first}. Driver thread. */
     public void apply(long first, List<Payload> payloads, LongUnaryOperator termAt) {
-        long[] terms = new long[durable == null ? 0 : payloads.size()];
-        Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
         for (Payload payload : payloads) {
             queuedBytes += payload.size();
         }
-        enqueue(new EntryBatch(first, payloads, index -> terms[(int) (index - first)]));
+        enqueue(new EntryBatch(first, payloads, adapter.copyTerms(first, payloads.size(), termAt)));
     }
 
     /** Queues the capture of a checkpoint that replaces a sole member's log. Driver thread. */
-    public void rebase(Snapshot checkpoint) {
-        enqueue(new Rebase(checkpoint));
+    public void rebase(Checkpointer checkpointer, Position position) {
+        enqueue(new Rebase(checkpointer, position));
     }
 
-    /** Null unless the state machine is durable. */
-    public @Nullable DurableMachineAdapter<R> durable() {
-        return durable;
+    /** The position that the state machine had on disk at the start, if any. Any thread. */
+    public Position stored() {
+        return adapter.stored();
     }
 
     /** See {@link DurableStateMachine#isDiskFull}. Any thread. */
     public boolean isDiskFull() {
-        return durable != null && durable.machine().isDiskFull();
+        return adapter.isDiskFull();
     }
 
-    /** Null unless the state machine is durable. */
-    public @Nullable Checkpointer checkpointer() {
-        return checkpointer;
+    public SnapshotCapture capture() {
+        return capture;
+    }
+
+    public EntryApplier<R> entries() {
+        return entries;
     }
 
     /** Queues a restore from the snapshot that the given queue delivers. Driver thread. */
@@ -305,23 +255,17 @@ public final class Applier<R> implements Part {
             reads.complete(batch, new ReadOutcome.Ready(published));
             return;
         }
-        synchronized (this) {
-            incomingReads.add(new WaitingRead(readIndex, batch));
-        }
+        waitingReads.add(readIndex, batch);
         wake.run();
     }
 
     /** A read before the end of the replay reveals a mismatch, which the apply thread reports. */
     private boolean coversStoredState(long index) {
-        return durable == null || index >= durable.stored().index();
+        return index >= adapter.stored().index();
     }
 
     public NodeState state() {
-        return state;
-    }
-
-    public SessionApplier<R> sessions() {
-        return sessions;
+        return own.node;
     }
 
     public long lastApplied() {
@@ -333,7 +277,7 @@ public final class Applier<R> implements Part {
      * only, between two turns.
      */
     boolean isStateReadable() {
-        return isStateWhole() && !failed && !stopped && !isReplaying();
+        return isStateWhole() && !failed && !stopped && !adapter.isReplaying();
     }
 
     /** Whether the state is that between two batches. */
@@ -341,30 +285,17 @@ public final class Applier<R> implements Part {
         return restorer == null && !damage.isHalted();
     }
 
-    private boolean isReplaying() {
-        return durable != null && durable.isReplaying();
-    }
-
     /**
      * Starts a flush of a durable machine after the last turn. Returns a test for its completion,
      * or null if there is nothing to flush or no room for it.
      */
     public @Nullable BooleanSupplier flushMachine() {
-        if (durable == null || failed || !isStateWhole() || !durable.machine().isDurable()) {
-            return null;
-        }
-        if (isDiskFull()) {
-            return null;
-        }
-        DurableStateMachine<R> target = durable.machine();
-        boolean unused = durable.commitIfNewlyDurable();
-        target.flush();
-        return () -> target.durableIndex() >= lastApplied;
+        return failed || !isStateWhole() ? null : adapter.flush(lastApplied);
     }
 
     @Override
     public long patience(long usualNanos) {
-        return checkpointer == null ? usualNanos : checkpointer.patience(usualNanos);
+        return capture.patience(usualNanos);
     }
 
     /** The value of {@link StateMachine#linger} after the last batch. */
@@ -377,20 +308,6 @@ public final class Applier<R> implements Part {
         return snapshotBytes;
     }
 
-    /** The number of boots in the deduplication table. Apply thread only. */
-    public int trackedBoots() {
-        return deduplication.size();
-    }
-
-    /** The number of forwarded commands that were dropped as duplicates or as out of order. */
-    public synchronized long duplicates() {
-        return duplicates;
-    }
-
-    private synchronized void countDuplicate() {
-        duplicates++;
-    }
-
     @Override
     public boolean turn() {
         synchronized (this) {
@@ -401,8 +318,7 @@ public final class Applier<R> implements Part {
                 queue.addAll(incomingWork);
                 incomingWork.clear();
             }
-            waitingReads.addAll(incomingReads);
-            incomingReads.clear();
+            waitingReads.admit();
         }
         boolean worked = cutShort; // the incoming work needs another turn
         cutShort = false;
@@ -426,7 +342,7 @@ public final class Applier<R> implements Part {
                 worked |= patches.respond();
                 worked |= patches.advance();
                 damage.poll();
-                worked |= takeCheckpoints();
+                worked |= continueCapture();
             }
         } catch (RuntimeException | VirtualMachineError thrown) {
             if (activity != Activity.LOADING && damage.tryHalt(thrown)) {
@@ -491,26 +407,13 @@ public final class Applier<R> implements Part {
             case Restore(SnapshotChunkQueue chunks, long bytesBefore) ->
                     restoreNextChunk(chunks, bytesBefore);
             case Rebase ignored when damage.isHalted() -> false;
-            case Rebase(Snapshot checkpoint) -> {
-                captureRebase(checkpoint);
+            case Rebase(Checkpointer checkpointer, Position position) -> {
+                setActivity(Activity.SNAPSHOTTING, position.index());
+                queue.remove();
+                checkpointer.captureAt(position);
                 yield true;
             }
         };
-    }
-
-    /**
-     * The member's own state is that of an older snapshot, so its sessions would run a request a
-     * second time. They end instead, which clients have to expect anyway.
-     */
-    private void captureRebase(Snapshot checkpoint) {
-        setActivity(Activity.SNAPSHOTTING, checkpoint.lastIncludedIndex());
-        queue.remove();
-        state.sessions().restore(Bytes.EMPTY);
-        fragments = new FragmentAssembler();
-        Objects.requireNonNull(checkpointer)
-                .captureAt(
-                        new Position(
-                                checkpoint.lastIncludedIndex(), checkpoint.lastIncludedTerm()));
     }
 
     /** An entry that cannot be applied is passed only by a snapshot that contains it. */
@@ -524,30 +427,15 @@ public final class Applier<R> implements Part {
         return true;
     }
 
-    private boolean takeCheckpoints() {
+    private boolean continueCapture() {
         setActivity(Activity.SNAPSHOTTING, lastApplied);
-        return checkpointer != null && checkpointer.turn(lastApplied);
-    }
-
-    private IntFunction<Loader> machineRestorer(SnapshotChunkQueue chunks) {
-        DurableMachineAdapter<R> adapter = durable;
-        if (adapter != null) {
-            return version -> adapter.restorer(chunks, version);
-        }
-        Loader loader = machine.restorer();
-        return version -> loader;
+        return capture.turn(lastApplied);
     }
 
     private boolean restoreNextChunk(SnapshotChunkQueue chunks, long bytesBefore) {
         setActivity(Activity.LOADING, chunks.index());
         if (restorer == null) {
-            Loader envelope =
-                    SnapshotEnvelope.unwrap(
-                            machineRestorer(chunks),
-                            snapshotTrigger,
-                            state,
-                            table -> deduplication = table);
-            restorer = FragmentSnapshot.unwrap(envelope, restored -> fragments = restored);
+            restorer = own.unwrap(adapter.restorer(chunks));
         }
         Bytes chunk = chunks.poll();
         if (chunk != null) {
@@ -559,25 +447,14 @@ public final class Applier<R> implements Part {
         }
         restorer.end();
         restorer = null;
-        sessions.onRestored();
-        deduplication.onConfiguration(chunks.snapshot().members());
-        state.onConfiguration(chunks.snapshot().members());
-        if (state.clusterVersion() > ClusterVersion.INITIAL) {
-            machine.clusterVersionRaised(state.clusterVersion());
-        }
-        if (durable != null && checkpointer != null) {
-            durable.onEntryApplied(chunks.index(), chunks.snapshot().lastIncludedTerm());
-            checkpointer.onRestored();
-        }
+        entries.onRestored(chunks.snapshot());
+        capture.onRestored();
         queue.remove();
-        // The snapshot may contain proposals of this member. They were applied, but their results
-        // are unknown here.
-        proposals.onSnapshotRestored(deduplication.highestSequence(self, boot));
         machine.applied(chunks.index());
         lastApplied = chunks.index();
         damage.onRestored();
         pendingRestores.decrementAndGet();
-        publishOwnFragment();
+        entries.onPublished();
         inbox.report(new DriverInbox.EntriesApplied(lastApplied, bytesBefore - reportedBytes));
         reportedBytes = bytesBefore;
         return true;
@@ -587,34 +464,9 @@ public final class Applier<R> implements Part {
         setActivity(Activity.SNAPSHOTTING, lastApplied);
         if (snapshotRequested && snapshotGuard.hasRoom()) {
             snapshotRequested = false;
-            reportSnapshot();
+            capture.request(lastApplied);
         }
-        backups.serve(lastApplied, isReplaying());
-    }
-
-    private void reportSnapshot() {
-        if (durable != null
-                && checkpointer != null
-                && (durable.isDurable() || durable.machine().isDurable())) {
-            checkpointer.requestCheckpoint();
-            boolean unused = checkpointer.turn(lastApplied);
-            return;
-        }
-        Image image;
-        try {
-            image = snapshotGuard.<@Nullable Image>call(Step.SAVE, lastApplied, machine::snapshot);
-        } catch (SnapshotGuard.FailedException reported) {
-            return;
-        }
-        if (image != null) {
-            image = withOwnState(snapshotGuard.wrap(Step.SAVE, lastApplied, image));
-        }
-        inbox.report(new DriverInbox.SnapshotCaptured(lastApplied, image));
-    }
-
-    private Image withOwnState(Image image) {
-        return FragmentSnapshot.wrap(
-                fragments, SnapshotEnvelope.wrap(snapshotTrigger, deduplication, state, image));
+        backups.serve(lastApplied, adapter.isReplaying());
     }
 
     /**
@@ -622,44 +474,28 @@ public final class Applier<R> implements Part {
      * over, then completes their proposals.
      */
     private void applyBatch() {
-        List<Completion<R>> completions = new ArrayList<>();
-        boolean published = false;
-        Reason unpublished = Reason.STOPPED;
+        Reason failure = Reason.STOPPED;
         try {
-            published = applyAndPublish(completions);
+            if (applyAndPublish()) {
+                failure = null;
+            }
         } catch (RuntimeException thrown) {
             if (!damage.tryHalt(thrown)) {
                 throw thrown;
             }
-            unpublished = Reason.TIMED_OUT; // The member goes on, and the outcome is unknown here.
+            failure = Reason.TIMED_OUT; // The member goes on, and the outcome is unknown here.
         } finally {
-            for (Completion<R> completion : completions) {
-                if (!published) {
-                    completion.pending().future.complete(new Outcome.Refused<>(unpublished));
-                }
-                if (!published || !completion.deliver().getAsBoolean()) {
-                    release(completion.result());
-                }
-            }
-            if (!completions.isEmpty()) {
-                proposals.onDelivered();
-            }
-        }
-    }
-
-    private void release(@Nullable R result) {
-        if (durable != null && result != null) {
-            durable.machine().releaseResult(result);
+            entries.completeProposals(failure);
         }
     }
 
     /** Returns false if the member stopped meanwhile; the results must then not be delivered. */
-    private boolean applyAndPublish(List<Completion<R>> completions) {
+    private boolean applyAndPublish() {
         long index = lastApplied;
         long bytes = 0;
         boolean snapshotDue = false;
         boolean full = false;
-        batchConcernsDriver = false;
+        boolean concernsDriver = false;
         while (!snapshotDue && !full && queue.peek() instanceof EntryBatch batch) {
             setActivity(Activity.APPLYING, batch.first());
             Check.that(
@@ -670,13 +506,13 @@ public final class Applier<R> implements Part {
                 Payload payload = batch.payloads().get(done++);
                 setActivity(Activity.APPLYING, ++index);
                 bytes += payload.size();
-                apply(index, payload, completions);
-                if (durable != null) {
-                    durable.onEntryApplied(index, batch.terms().applyAsLong(index));
-                    full = durable.machine().isBatchFull();
-                }
+                EntryContent content = EntryCodec.decode(payload);
+                concernsDriver |= !(content instanceof EntryContent.Proposed);
+                entries.apply(index, content);
+                adapter.onEntryApplied(index, batch.terms().applyAsLong(index));
+                full = adapter.isBatchFull();
                 full |= isTurnOver();
-                snapshotDue = snapshotTrigger.recordEntry(payload.size(), machine);
+                snapshotDue = own.trigger.recordEntry(payload.size(), machine);
             }
             queue.remove();
             if (done < batch.payloads().size()) {
@@ -690,204 +526,50 @@ public final class Applier<R> implements Part {
         setActivity(Activity.PUBLISHING, index);
         machine.applied(index);
         lingerNanos = machine.linger();
-        snapshotBytes = machine.snapshotBytes() + state.sessions().snapshotBytes();
+        snapshotBytes = machine.snapshotBytes() + own.node.sessions().snapshotBytes();
         lastApplied = index;
-        publishOwnFragment();
+        entries.onPublished();
         reportedBytes += bytes;
         DriverInbox.EntriesApplied applied = new DriverInbox.EntriesApplied(index, bytes);
-        if (batchConcernsDriver || proposals.isAnyOvertaken()) {
+        if (concernsDriver || proposals.isAnyOvertaken()) {
             inbox.report(applied);
         } else {
             inbox.reportRoutine(applied);
         }
         if (snapshotDue && !snapshotPointsSuspended && snapshotGuard.hasRoom()) {
             setActivity(Activity.SNAPSHOTTING, index);
-            reportSnapshot();
+            capture.request(lastApplied);
         } else {
-            boolean unused = takeCheckpoints();
+            continueCapture();
         }
         return true;
     }
 
-    private void apply(long index, Payload payload, List<Completion<R>> completions) {
-        fragments.discardIdle(index);
-        batchConcernsDriver |= payload.kind() != Payload.Kind.COMMAND;
-        switch (payload.kind()) {
-            case NO_OP -> {}
-            case CONFIGURATION -> {
-                Members configuration = Payload.members(payload.bytes());
-                deduplication.onConfiguration(configuration);
-                if (state.onConfiguration(configuration) && configuration.all().contains(self)) {
-                    // After a restart, only a snapshot proves that the removal was committed.
-                    requestSnapshot();
-                }
-            }
-            case COMMAND -> {
-                if (NodeCommand.isNodeCommand(payload)) {
-                    applyNodeCommand(NodeCommand.of(payload));
-                    return;
-                }
-                ProposalId id = ProposalId.of(payload);
-                if (Fragment.isMarked(id)) {
-                    applyFragment(index, payload, completions);
-                } else {
-                    applyCommand(index, id, ProposalId.command(payload), completions);
-                }
-            }
-        }
-    }
-
-    private void applyFragment(long index, Payload payload, List<Completion<R>> completions) {
-        batchConcernsDriver = true;
-        Fragment fragment = Fragment.decode(payload);
-        if (fragment == null) {
-            return; // Every member drops it alike, as it does a sequence number of 0.
-        }
-        ProposalId id = fragment.id();
-        if (id.sequence() <= deduplication.highestSequence(id.member(), id.boot())) {
-            countDuplicate();
-            return;
-        }
-        Bytes command = fragments.add(index, fragment);
-        if (command != null) {
-            applyCommand(index, id, command, completions);
-        }
-    }
-
-    private void applyCommand(
-            long index, ProposalId id, Bytes command, List<Completion<R>> completions) {
-        if (!deduplication.admit(id)) {
-            countDuplicate();
-            return;
-        }
-        fragments.onCommand(id);
-        if (durable != null && isOwn(id)) {
-            durable.requireCoversStored(index - 1);
-        }
-        if (id.session()) {
-            applySessionCommand(index, id, command, completions);
-            return;
-        }
-        if (!isOwn(id)) {
-            machine.applyWithoutResult(index, command);
-            return;
-        }
-        R result = machine.apply(index, command);
-        PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
-        if (pending != null) {
-            Outcome<R> outcome = new Outcome.Applied<>(index, result);
-            completions.add(
-                    new Completion<>(pending, result, () -> pending.future.complete(outcome)));
-        } else {
-            release(result);
-        }
-    }
-
-    private void applySessionCommand(
-            long index, ProposalId id, Bytes encoded, List<Completion<R>> completions) {
-        SessionCommand command = SessionCommand.decode(encoded);
-        if (command == null || state.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
-            return; // No member proposes this, and every member drops it alike.
-        }
-        SessionReply<R> reply = sessions.apply(index, command, id.boot(), isOwn(id));
-        PendingProposals.PendingProposal<R> pending =
-                isOwn(id) ? proposals.onApplied(id.sequence()) : null;
-        R result = firstResult(reply);
-        if (pending != null) {
-            completions.add(
-                    new Completion<>(pending, result, () -> pending.completeSession(reply)));
-        } else {
-            release(result);
-        }
-    }
-
-    /** Returns the result in a reply if it comes from the state machine, and not from the cache. */
-    private static <R> @Nullable R firstResult(@Nullable SessionReply<R> reply) {
-        return reply instanceof SessionReply.Answered<R> answered
-                        && answered.outcome()
-                                instanceof
-                                SessionOutcome.Applied<R>(long index, R result, boolean repeated)
-                        && !repeated
-                ? result
-                : null;
-    }
-
-    private boolean isOwn(ProposalId id) {
-        return id.boot() == boot && id.member().equals(self);
-    }
-
-    private void publishOwnFragment() {
-        ownFragment = fragments.last(self);
-    }
-
-    /**
-     * Returns how many bytes of this boot's proposal {@code sequence} are applied as fragments; 0
-     * once it is complete. Any thread.
-     */
-    public int assembledBytes(long sequence) {
-        Fragment last = ownFragment;
-        return last != null && isOwn(last.id()) && last.id().sequence() == sequence
-                ? last.end()
-                : 0;
-    }
-
-    private void applyNodeCommand(NodeCommand command) {
-        batchConcernsDriver = true;
-        int before = state.clusterVersion();
-        state.apply(command, deduplication);
-        if (state.clusterVersion() > before) {
-            machine.clusterVersionRaised(state.clusterVersion());
-        }
-    }
-
     private void completeReads() {
         while (true) {
-            WaitingRead next = nextReadable();
+            WaitingReads.Read next = waitingReads.pollReadable(lastApplied);
             if (next == null) {
                 return;
             }
-            if (durable != null && durable.isReplaying()) {
+            if (adapter.isReplaying()) {
                 reads.complete(next.batch(), new ReadOutcome.Refused(Reason.STOPPED));
                 setActivity(Activity.PUBLISHING, lastApplied);
-                durable.requireCoversStored(next.readIndex());
+                adapter.requireCoversStored(next.readIndex());
             }
             reads.complete(next.batch(), new ReadOutcome.Ready(lastApplied));
         }
     }
 
-    private synchronized @Nullable WaitingRead nextReadable() {
-        WaitingRead next = waitingReads.peek();
-        return next == null || next.readIndex() > lastApplied ? null : waitingReads.remove();
-    }
-
     /**
      * Removes and returns the reads whose deadline has passed, so that the driver can fail them.
      */
-    public synchronized List<PendingReads.ReadBatch> removeExpiredReads(long now) {
-        List<PendingReads.ReadBatch> late = new ArrayList<>();
-        for (Collection<WaitingRead> reads : List.of(incomingReads, waitingReads)) {
-            reads.removeIf(read -> {
-                boolean expired = read.batch().deadline <= now;
-                if (expired) {
-                    late.add(read.batch());
-                }
-                return expired;
-            });
-        }
-        return late;
+    public List<PendingReads.ReadBatch> removeExpiredReads(long now) {
+        return waitingReads.removeExpired(now);
     }
 
     /** Stops completing requests. Returns the reads that still wait, which the caller must fail. */
     public List<PendingReads.ReadBatch> stop() {
-        List<PendingReads.ReadBatch> rest = new ArrayList<>();
-
-        synchronized (this) {
-            stopped = true;
-            incomingReads.forEach(read -> rest.add(read.batch()));
-            waitingReads.forEach(read -> rest.add(read.batch()));
-            incomingReads.clear();
-            waitingReads.clear();
-        }
-        return rest;
+        stopped = true;
+        return waitingReads.removeExpired(Long.MAX_VALUE);
     }
 }

@@ -9,15 +9,13 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.UnaryOperator;
-
 /**
  * Captures the checkpoints of a member with a durable state machine, and its full snapshots for
  * followers. A checkpoint reaches the driver only when the machine has made its index durable,
  * because the log is compacted behind it. The driver makes the requests, and the apply thread owns
  * the rest.
  */
-public final class Checkpointer {
+public final class Checkpointer implements SnapshotCapture {
     /** How often the machine is asked whether its flush is complete. */
     private static final long FLUSH_POLL_NANOS = 10_000_000L;
 
@@ -26,9 +24,10 @@ public final class Checkpointer {
     private final SnapshotGuard guard;
     private final DriverInbox inbox;
     private final Runnable wake;
+    private final OwnState own;
 
-    /** Puts the member's own state in front of an image. */
-    private final UnaryOperator<Image> envelope;
+    /** Serves a machine that has not moved its state to disk yet. */
+    private final FullSnapshotCapture whileInMemory;
 
     /** The checkpoint that waits for the machine's flush. */
     private DriverInbox.@Nullable CheckpointCaptured pending;
@@ -41,13 +40,14 @@ public final class Checkpointer {
             SnapshotGuard guard,
             DriverInbox inbox,
             Runnable wake,
-            UnaryOperator<Image> envelope) {
+            OwnState own) {
         this.adapter = adapter;
         this.machine = adapter.machine();
         this.guard = guard;
         this.inbox = inbox;
         this.wake = wake;
-        this.envelope = envelope;
+        this.own = own;
+        this.whileInMemory = new FullSnapshotCapture(adapter, own, guard, inbox);
     }
 
     /** Requests a full snapshot for a follower, as a {@link DriverInbox.ExportCaptured}. */
@@ -56,12 +56,22 @@ public final class Checkpointer {
         wake.run();
     }
 
-    void requestCheckpoint() {
-        checkpointRequested = true;
+    public DurableMachineAdapter<?> adapter() {
+        return adapter;
     }
 
-    /** Serves the requests between two batches, and returns whether it did anything. */
-    boolean turn(long lastApplied) {
+    @Override
+    public void request(long lastApplied) {
+        if (adapter.isDurable() || machine.isDurable()) {
+            checkpointRequested = true;
+            turn(lastApplied);
+        } else {
+            whileInMemory.request(lastApplied);
+        }
+    }
+
+    @Override
+    public boolean turn(long lastApplied) {
         checkpointRequested |= adapter.commitIfNewlyDurable();
         if (!adapter.isReplaying()) {
             // A pending checkpoint is not replaced, or a slow flush would never complete one.
@@ -91,19 +101,20 @@ public final class Checkpointer {
             return;
         }
         if (image != null) {
-            image = envelope.apply(guard.wrap(Step.READ_EXPORT, index, image));
+            image = own.wrap(guard.wrap(Step.READ_EXPORT, index, image));
         }
         inbox.report(new DriverInbox.ExportCaptured(index, image));
     }
 
     /** Captures the member's own state as that of {@code position}, and moves the machine there. */
     void captureAt(Position position) {
+        own.skipEntries();
         adapter.advanceTo(position);
         capture(position.index());
     }
 
     private void capture(long index) {
-        pending = new DriverInbox.CheckpointCaptured(index, envelope.apply(Image.of(Bytes.EMPTY)));
+        pending = new DriverInbox.CheckpointCaptured(index, own.wrap(Image.of(Bytes.EMPTY)));
         machine.flush();
     }
 
@@ -118,12 +129,14 @@ public final class Checkpointer {
     }
 
     /** A restore supersedes the pending checkpoint, whose flush may never complete now. */
-    void onRestored() {
+    @Override
+    public void onRestored() {
         checkpointRequested |= pending != null;
         pending = null;
     }
 
-    long patience(long usualNanos) {
+    @Override
+    public long patience(long usualNanos) {
         return pending == null ? usualNanos : Math.min(usualNanos, FLUSH_POLL_NANOS);
     }
 }

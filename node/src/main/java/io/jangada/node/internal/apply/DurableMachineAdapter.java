@@ -5,12 +5,20 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.Patcher;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.SavedResults;
+import io.jangada.node.internal.session.SessionApplier;
+import io.jangada.node.internal.session.SessionTable;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Presents a {@link DurableStateMachine} to the {@link Applier} as a machine that starts empty.
@@ -20,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * that they are the entries that the machine once applied. From there on it commits the position
  * after each batch. Owned by the apply thread.
  */
-public final class DurableMachineAdapter<R> implements StateMachine<R> {
+public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineAdapter<R> {
     private final DurableStateMachine<R> machine;
     private final NodeState state;
 
@@ -46,7 +54,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
         this.durable = stored.index() > 0;
     }
 
-    /** The position that {@link DurableStateMachine#open} returned. Any thread. */
+    @Override
     public Position stored() {
         return stored;
     }
@@ -65,12 +73,25 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
         return machine;
     }
 
-    SavedResults savedResults() {
-        return new SavedResults(machine, stored.index());
+    @Override
+    public StateMachine<R> target() {
+        return this;
     }
 
-    /** Whether the member's own state is still behind the machine's. */
-    boolean isReplaying() {
+    @Override
+    public SessionApplier<R> newSessionApplier(SessionTable table) {
+        return new SessionApplier<>(machine, table, new SavedResults(machine, stored.index()));
+    }
+
+    @Override
+    public LongUnaryOperator copyTerms(long first, int count, LongUnaryOperator termAt) {
+        long[] terms = new long[count];
+        Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
+        return entryIndex -> terms[(int) (entryIndex - first)];
+    }
+
+    @Override
+    public boolean isReplaying() {
         return index < stored.index();
     }
 
@@ -78,11 +99,9 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
         return entryIndex <= stored.index();
     }
 
-    /**
-     * Called after each entry, and after a snapshot that ends with it. Equal terms at the stored
-     * index prove that all earlier entries are equal too (Raft thesis §3.5).
-     */
-    void onEntryApplied(long entryIndex, long entryTerm) {
+    /** Equal terms at the stored index prove all earlier entries equal (Raft thesis §3.5). */
+    @Override
+    public void onEntryApplied(long entryIndex, long entryTerm) {
         boolean endsReplay = isReplaying() && entryIndex >= stored.index();
         boolean conflicts =
                 entryIndex == stored.index()
@@ -99,16 +118,20 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
         }
     }
 
-    /** Checks an index that must cover everything that was committed before this start. */
-    void requireCoversStored(long commitIndex) {
+    @Override
+    public void requireCoversStored(long commitIndex) {
         if (commitIndex < stored.index()) {
             throw new MachineMismatchException(
                     stored, "the cluster has committed only those up to " + commitIndex);
         }
     }
 
-    /** Returns the restorer for the machine's part of a snapshot or checkpoint. */
-    Loader restorer(SnapshotChunkQueue chunks, int clusterVersion) {
+    @Override
+    public IntFunction<Loader> restorer(SnapshotChunkQueue chunks) {
+        return version -> restorer(chunks, version);
+    }
+
+    private Loader restorer(SnapshotChunkQueue chunks, int clusterVersion) {
         if (!hasStored(chunks.index())) {
             return machine.restorer(clusterVersion);
         }
@@ -177,6 +200,46 @@ public final class DurableMachineAdapter<R> implements StateMachine<R> {
             discardedIndex = covered;
             machine.discardResults(covered);
         }
+    }
+
+    @Override
+    public @Nullable BooleanSupplier flush(long lastApplied) {
+        if (!machine.isDurable() || machine.isDiskFull()) {
+            return null;
+        }
+        commitIfNewlyDurable();
+        machine.flush();
+        return () -> machine.durableIndex() >= lastApplied;
+    }
+
+    @Override
+    public boolean isBatchFull() {
+        return machine.isBatchFull();
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return machine.isDiskFull();
+    }
+
+    @Override
+    public void releaseResult(R result) {
+        machine.releaseResult(result);
+    }
+
+    @Override
+    public @Nullable String damage() {
+        return machine.damage();
+    }
+
+    @Override
+    public boolean isCausedByDamage(Throwable thrown) {
+        return machine.isCausedByDamage(thrown);
+    }
+
+    @Override
+    public @Nullable Patcher patcher() {
+        return machine.patcher();
     }
 
     @Override

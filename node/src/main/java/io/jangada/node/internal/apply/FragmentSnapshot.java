@@ -3,6 +3,8 @@ package io.jangada.node.internal.apply;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -53,7 +55,7 @@ public final class FragmentSnapshot {
     }
 
     private static Bytes encode(FragmentAssembler.Held held) {
-        Bytes payload = held.fragment().encode().bytes();
+        Bytes payload = EntryCodec.encode(held.fragment()).bytes();
         int length = Long.BYTES + payload.size();
         ByteBuffer record = ByteBuffer.allocate(Integer.BYTES + length);
         payload.writeTo(record.putInt(-length).putLong(held.index()));
@@ -115,7 +117,7 @@ public final class FragmentSnapshot {
             if (bytes <= 0) {
                 inEnvelope = true;
                 envelope.take(Bytes.copyOf(length.flip()));
-            } else if (bytes <= Long.BYTES || bytes > RECORD_BYTES_MAX) {
+            } else if (bytes <= Long.BYTES + Fragment.HEADER_BYTES || bytes > RECORD_BYTES_MAX) {
                 throw malformed("a record has " + bytes + " bytes");
             } else {
                 inRecord = true;
@@ -126,8 +128,8 @@ public final class FragmentSnapshot {
         private void readRecord() {
             long index = field.getLong(0);
             Bytes payload = Bytes.owned(field.array()).slice(Long.BYTES, field.capacity());
-            Fragment fragment = Fragment.decode(new Payload(Payload.Kind.COMMAND, payload));
-            if (fragment == null
+            EntryContent content = EntryCodec.decode(new Payload(Payload.Kind.COMMAND, payload));
+            if (!(content instanceof Fragment fragment)
                     || assembler.add(index, fragment) != null
                     || !fragment.equals(assembler.last(fragment.id().member()))) {
                 throw malformed("the one at index " + index + " continues no incomplete command");

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.boot.LogPosition;
@@ -72,21 +73,17 @@ public final class LocalStateLoader {
     }
 
     private long findTarget(Raft raft, Status status, LogPosition hint) {
-        long target = Math.max(status.commitIndex(), status.snapshotIndex());
-        DurableMachineAdapter<?> machine = applier.durable();
-        if (machine != null) {
-            if (!contains(raft, status, machine.stored().index(), machine.stored().term())) {
-                return IMPOSSIBLE;
-            }
-            target = Math.max(target, machine.stored().index());
+        Position machine = applier.stored();
+        if (!contains(raft, status, machine.index(), machine.term())) {
+            return IMPOSSIBLE;
         }
+        long stored = Math.max(status.snapshotIndex(), machine.index());
+        long target = Math.max(status.commitIndex(), stored);
         if (hint.index() > 0 && contains(raft, status, hint.index(), hint.term())) {
             return Math.max(target, hint.index());
         }
         // Without a hint, only a state with the whole log is known not to be half loaded. Entries
         // that a leader has committed since the start may be the beginning of a catch-up.
-        long stored =
-                Math.max(status.snapshotIndex(), machine == null ? 0 : machine.stored().index());
         return stored > 0 && stored == status.lastLogIndex() ? stored : IMPOSSIBLE;
     }
 

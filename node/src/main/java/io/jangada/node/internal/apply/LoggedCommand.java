@@ -1,17 +1,15 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Loader;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
-import io.jangada.node.internal.wire.NodeCommand;
-import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,55 +41,42 @@ public final class LoggedCommand {
                         copies.add(payload);
                     }
                 });
-        if (copies.isEmpty() || NodeCommand.isNodeCommand(copies.getFirst())) {
-            throw new IOException(
-                    "entry " + index + " is not a command of the state machine, or is corrupt");
+        EntryContent content = copies.isEmpty() ? null : EntryCodec.decode(copies.getFirst());
+        if (content instanceof Fragment last && last.end() == last.commandBytes()) {
+            content = EntryCodec.decode(last.id(), join(disk, inspection, last));
         }
-        Payload payload = copies.getFirst();
-        ProposalId id = ProposalId.of(payload);
-        if (!Fragment.isMarked(id)) {
-            return withoutSessionHeader(index, id, ProposalId.command(payload));
-        }
-        Fragment last = Fragment.decode(payload);
-        if (last == null || last.end() < last.commandBytes()) {
-            throw new IOException(
-                    "entry " + index + " is part of a large command that is applied later");
-        }
-        return withoutSessionHeader(index, last.id(), join(disk, inspection, last));
+        return switch (content) {
+            case EntryContent.Command whole -> whole.command();
+            case EntryContent.InSession(var id, SessionCommand.Request request) ->
+                    request.command();
+            case EntryContent.InSession ignored ->
+                    throw refusal(
+                            index,
+                            "opens or closes a session, and is not a command of the state machine");
+            case Fragment ignored ->
+                    throw refusal(index, "is part of a large command that is applied later");
+            case null, default ->
+                    throw refusal(index, "is not a command of the state machine, or is corrupt");
+        };
     }
 
-    private static Bytes withoutSessionHeader(long index, ProposalId id, Bytes command)
-            throws IOException {
-        if (!id.session()) {
-            return command;
-        }
-        if (SessionCommand.decode(command) instanceof SessionCommand.Request request) {
-            return request.command();
-        }
-        throw new IOException(
-                "entry "
-                        + index
-                        + " opens or closes a session, and is not a command of the state machine");
+    private static IOException refusal(long index, String why) {
+        return new IOException("entry " + index + " " + why);
     }
 
     /** All fragments with one id are parts of one command, so their order does not matter. */
     private static Bytes join(Disk disk, Inspection inspection, Fragment last) throws IOException {
         ByteBuffer command = ByteBuffer.allocate(last.commandBytes());
         BitSet found = new BitSet();
-        Consumer<@Nullable Fragment> collect =
-                fragment -> {
-                    if (fragment != null && fragment.id().equals(last.id())) {
+        Consumer<EntryContent> collect =
+                content -> {
+                    if (content instanceof Fragment fragment && fragment.id().equals(last.id())) {
                         fragment.part().writeTo(command.position(fragment.offset()));
                         found.set(fragment.offset(), fragment.end());
                     }
                 };
         inspection.readCommandEntries(
-                disk,
-                (payload, index) -> {
-                    if (!NodeCommand.isNodeCommand(payload)) {
-                        collect.accept(Fragment.decode(payload));
-                    }
-                });
+                disk, (payload, index) -> collect.accept(EntryCodec.decode(payload)));
         if (found.cardinality() < last.commandBytes()) {
             fragmentsInSnapshot(disk, inspection).forEach(collect);
         }

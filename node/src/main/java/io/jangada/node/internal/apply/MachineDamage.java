@@ -1,7 +1,5 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.DurableStateMachine;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,27 +7,22 @@ import org.jspecify.annotations.Nullable;
  * thread reads it.
  */
 public final class MachineDamage {
-    private final @Nullable DurableStateMachine<?> machine;
+    private final MachineAdapter<?> machine;
 
     private volatile @Nullable String description;
     private volatile boolean halted;
 
-    /**
-     * @param machine null for a state machine that is not durable, which is never damaged
-     */
-    MachineDamage(@Nullable DurableStateMachine<?> machine) {
+    MachineDamage(MachineAdapter<?> machine) {
         this.machine = machine;
     }
 
     void poll() {
-        if (machine != null) {
-            description = machine.damage();
-        }
+        description = machine.damage();
     }
 
     /** Returns false if damage is not what made the state machine throw. */
     boolean tryHalt(Throwable thrown) {
-        if (machine == null || !machine.isCausedByDamage(thrown)) {
+        if (!machine.isCausedByDamage(thrown)) {
             return false;
         }
         String reported = machine.damage();

@@ -5,12 +5,9 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionTable;
 import io.jangada.node.internal.wire.NodeCommand;
-import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
-import io.jangada.raft.ServerId;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -50,19 +47,10 @@ public final class NodeState {
     /** Returns the state of a new cluster that starts at {@code clusterVersion}. */
     public static NodeState startingAt(int clusterVersion, Members members) {
         NodeState state = new NodeState(VersionSupport.of("", clusterVersion));
-        state.apply(raiseCommand(clusterVersion, members), new DeduplicationTable());
+        state.apply(
+                new NodeCommand.RaiseVersion(clusterVersion, members.all()),
+                new DeduplicationTable());
         return state;
-    }
-
-    /** Returns the command that raises the version of a cluster with this configuration. */
-    public static NodeCommand raiseCommand(int clusterVersion, Members members) {
-        Bytes body = RemovedMembers.of(members.all(), List.of()).encode();
-        return new NodeCommand(clusterVersion, NodeCommand.RAISE_VERSION, body);
-    }
-
-    /** Returns the command for a body from the leader's {@code SessionExpirer}. */
-    public static NodeCommand expireSessionsCommand(Bytes body) {
-        return new NodeCommand(SessionCommand.CLUSTER_VERSION, NodeCommand.EXPIRE_SESSIONS, body);
     }
 
     public SessionTable sessions() {
@@ -89,23 +77,21 @@ public final class NodeState {
      */
     void apply(NodeCommand command, DeduplicationTable deduplication) {
         requireSupported(command.clusterVersion());
-        switch (command.type()) {
-            case NodeCommand.RAISE_VERSION -> raise(command, deduplication);
-            case NodeCommand.EXPIRE_SESSIONS -> sessions.expire(command.body());
-            default ->
-                    throw new IllegalArgumentException(
-                            "the node command has the unknown type " + command.type());
+        switch (command) {
+            case NodeCommand.RaiseVersion raise -> raise(raise, deduplication);
+            case NodeCommand.ExpireSessions expiry -> sessions.expire(expiry);
+            case NodeCommand.Unreadable unreadable ->
+                    throw new IllegalArgumentException(unreadable.problem());
         }
     }
 
-    private void raise(NodeCommand command, DeduplicationTable deduplication) {
+    private void raise(NodeCommand.RaiseVersion command, DeduplicationTable deduplication) {
         if (command.clusterVersion() <= clusterVersion) {
             return;
         }
         if (clusterVersion == ClusterVersion.INITIAL) {
             // The deduplication table is the only replicated trace of members removed earlier.
-            Collection<ServerId> members = RemovedMembers.decode(command.body()).members();
-            removedMembers = RemovedMembers.of(members, deduplication.members());
+            removedMembers = RemovedMembers.of(command.members(), deduplication.members());
         }
         clusterVersion = command.clusterVersion();
     }

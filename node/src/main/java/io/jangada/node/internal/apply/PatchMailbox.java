@@ -1,6 +1,5 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Patcher;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.raft.Bytes;
@@ -18,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * the newest request of each peer and the newest patch; requesters repeat what is dropped.
  */
 public final class PatchMailbox {
-    private final @Nullable DurableStateMachine<?> machine;
+    private final MachineAdapter<?> machine;
     private final DriverInbox inbox;
     private final Runnable wake;
     private final ConcurrentSkipListMap<ServerId, Bytes> requests = new ConcurrentSkipListMap<>();
@@ -27,7 +26,7 @@ public final class PatchMailbox {
     private volatile @Nullable Bytes ownRequest;
     private volatile boolean working;
 
-    PatchMailbox(@Nullable DurableStateMachine<?> machine, DriverInbox inbox, Runnable wake) {
+    PatchMailbox(MachineAdapter<?> machine, DriverInbox inbox, Runnable wake) {
         this.machine = machine;
         this.inbox = inbox;
         this.wake = wake;
@@ -61,7 +60,7 @@ public final class PatchMailbox {
         if (next == null) {
             return false;
         }
-        Patcher patcher = patcher();
+        Patcher patcher = machine.patcher();
         Bytes patch = patcher == null ? null : patcher.read(next.getValue());
         if (patch != null) {
             inbox.report(new DriverInbox.PatchRead(next.getKey(), patch));
@@ -71,7 +70,7 @@ public final class PatchMailbox {
 
     /** Applies a patch if one has arrived, and publishes what is needed next. Apply thread. */
     boolean advance() {
-        Patcher patcher = patcher();
+        Patcher patcher = machine.patcher();
         Bytes patch = received.getAndSet(null);
         if (patcher != null && patch != null) {
             patcher.apply(patch);
@@ -83,9 +82,5 @@ public final class PatchMailbox {
         }
         working = patcher != null && patcher.isWorking();
         return patch != null;
-    }
-
-    private @Nullable Patcher patcher() {
-        return machine == null ? null : machine.patcher();
     }
 }

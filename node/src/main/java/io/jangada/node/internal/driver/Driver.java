@@ -17,7 +17,6 @@ import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.LocalStateLoader;
 import io.jangada.node.internal.apply.MachineMismatchException;
-import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.leadership.HandOverPolicy;
 import io.jangada.node.internal.leadership.LeadershipTransfers;
 import io.jangada.node.internal.leadership.SlowDiskDetector;
@@ -55,10 +54,11 @@ import io.jangada.node.internal.repair.RepairCoordinator;
 import io.jangada.node.internal.repair.RepairPeers;
 import io.jangada.node.internal.session.SessionExpirer;
 import io.jangada.node.internal.snapshot.LogRebase;
+import io.jangada.node.internal.snapshot.SnapshotContext;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotRequests;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
@@ -118,7 +118,7 @@ public final class Driver<R> implements Part {
     private final LeaseWaiver leaseWaiver;
     private final LeaderFailureDetector failureDetector;
     private final AdaptiveProposalLimit proposalLimit;
-    private final SnapshotCoordinator<R> snapshots;
+    private final SnapshotCoordinator snapshots;
     private final RepairCoordinator repairs;
     private final SlowDiskDetector slowDisk;
     private final ProposalForwarder<R> forwarder;
@@ -178,16 +178,19 @@ public final class Driver<R> implements Part {
         this.applyRequests = dependencies.applyRequests();
         this.listeners = new ListenerNotifier(config.self(), this::requestTurn);
         this.snapshots =
-                new SnapshotCoordinator<>(
-                        config,
-                        journal,
-                        dependencies.snapshotWorker(),
-                        dependencies.applier(),
+                new SnapshotCoordinator(
+                        new SnapshotContext(
+                                config,
+                                raft,
+                                this::step,
+                                journal,
+                                dependencies.snapshotWorker(),
+                                dependencies.applier()),
                         commitDispatcher,
                         dependencies.snapshot(),
                         this::requestTurn,
                         lastTickNanos);
-        snapshots.start(dependencies.snapshot(), raft.status().commitIndex());
+        snapshots.installer().start(dependencies.snapshot(), raft.status().commitIndex());
         this.readDispatcher =
                 new ReadDispatcher(dependencies.reads(), dependencies.applier()::read, config);
         this.slowDisk = dependencies.slowDisk();
@@ -209,7 +212,8 @@ public final class Driver<R> implements Part {
                         config,
                         dependencies.boot(),
                         proposals,
-                        new FragmentSender(config.core(), journal, applier::assembledBytes),
+                        new FragmentSender(
+                                config.core(), journal, applier.entries()::assembledBytes),
                         new ForwardWindow(journal.queueBytesMax()));
         this.membershipChanges =
                 new MembershipChanges(
@@ -273,7 +277,7 @@ public final class Driver<R> implements Part {
     private void planRebase() {
         try {
             if (readmission.mayVote()) { // Otherwise its log may end in an outdated configuration.
-                snapshots.planRebase(raft, forced);
+                snapshots.strategy().planRebase(forced);
             }
         } catch (MachineMismatchException mismatch) {
             inbox.report(
@@ -361,7 +365,7 @@ public final class Driver<R> implements Part {
     }
 
     private boolean holdsElectionTimer() {
-        return readmission.holdsElectionTimer() || snapshots.isRebasing();
+        return readmission.holdsElectionTimer() || snapshots.strategy().isRebasing();
     }
 
     private boolean work() {
@@ -425,7 +429,7 @@ public final class Driver<R> implements Part {
             reviewLeadership(now);
             reviewPromotions(now);
             expireSessions(now);
-            snapshots.tick(now, raft, this::step);
+            snapshots.tick(now);
             if (lagDetector.update(now, raft.status(), raft.durableTerm())
                     || repairs.isApplyPaused()) {
                 failReads(Reason.BEHIND);
@@ -488,9 +492,7 @@ public final class Driver<R> implements Part {
         if (isDiskFull()) {
             sessionExpirer.restartTimers();
         } else if (isCaughtUpLeader()) {
-            sessionExpirer.expireIdle(
-                    now,
-                    body -> proposeNodeCommand(NodeState.expireSessionsCommand(body).toPayload()));
+            sessionExpirer.expireIdle(now, expiry -> proposeNodeCommand(EntryCodec.encode(expiry)));
         }
     }
 
@@ -525,10 +527,8 @@ public final class Driver<R> implements Part {
         membershipChanges.onRejected(ticket, Refusal.NOT_CAUGHT_UP, raft.durableTerm());
     }
 
-    /** Every member drops a command with the sequence number 0, which a follower may forward. */
     private void proposeEmptyEntry(long boot) {
-        boolean unused =
-                proposeNodeCommand(new ProposalId(config.self(), boot, 0).wrap(Bytes.EMPTY));
+        boolean unused = proposeNodeCommand(EntryCodec.emptyEntry(config.self(), boot));
     }
 
     /** Steps the core, unless the input is a membership change that adds an unusable member. */
@@ -569,7 +569,7 @@ public final class Driver<R> implements Part {
     private void reviewLeadership(long now) {
         boolean diskFull = isDiskFull();
         slowDisk.update(now, journal.writeInFlightNanos(now), raft.status());
-        boolean damaged = repairs.shouldHandOver(now) || snapshots.shouldHandOver(now);
+        boolean damaged = repairs.shouldHandOver(now) || snapshots.strategy().shouldHandOver(now);
         boolean diskHealthy = !diskFull && !damaged && !slowDisk.isSlow();
         List<ServerId> successors = progress.tick(now);
         if (diskFull || damaged || slowDisk.shouldTransfer()) {
@@ -626,7 +626,7 @@ public final class Driver<R> implements Part {
                     step(new Input.LogPersisted(write), List.of());
             case DriverInbox.HardStateSaved(var hard) -> {
                 step(new Input.HardStatePersisted(hard));
-                snapshots.onHardStateSaved(raft);
+                snapshots.saver().writeIfDurable();
             }
             case DriverInbox.EntriesApplied(var index, var bytes) -> {
                 step(new Input.Applied(index), List.of());
@@ -634,17 +634,16 @@ public final class Driver<R> implements Part {
                 snapshots.onApplied(index, bytes);
             }
             case DriverInbox.SnapshotCaptured taken ->
-                    snapshots.onCaptured(taken, raft, clock.now());
+                    snapshots.saver().onCaptured(taken, clock.now());
             case DriverInbox.SnapshotFailed failed -> {
                 snapshots.onFailed(failed, turnNanos);
                 stop.snapshotFailed(failed.index(), failed.cause());
             }
             case DriverInbox.DurableEvent durable ->
-                    snapshots.onDurableEvent(durable, raft, clock.now());
+                    snapshots.strategy().onDurableEvent(durable, clock.now());
             case DriverInbox.RepairEvent repair -> repairs.onEvent(repair);
-            case DriverInbox.SnapshotWritten(var index) ->
-                    snapshots.onWritten(index, raft, this::step);
-            case DriverInbox.SnapshotCorrupt(var where) -> snapshots.onCorrupt(where);
+            case DriverInbox.SnapshotWritten(var index) -> snapshots.onWritten(index);
+            case DriverInbox.SnapshotCorrupt(var where) -> snapshots.saver().onCorrupt(where);
             case DriverInbox.SnapshotDownloaded(var one) -> repairs.onDownloaded(one, turnNanos);
             case DriverInbox.SendRequested(var to, var message, var payloads) ->
                     sender.send(to, message, payloads);
@@ -701,14 +700,25 @@ public final class Driver<R> implements Part {
      */
     private boolean screenMessage(ServerId from, Message message, List<Payload> payloads) {
         if (!TermValidator.isPlausible(message, raft.durableTerm())
-                || snapshots.isRebasing()
+                || snapshots.strategy().isRebasing()
                 || repairs.tryHandle(from, message, payloads, turnNanos)
-                || snapshots.tryHandle(from, message, payloads, raft, lastTickNanos)
                 || membershipChanges.tryHandle(
                         from, message, clock.now(), isLeader(), this::submitChange)) {
             return false;
         }
         return switch (message) {
+            case Message.AppendRejected r -> {
+                snapshots.onAppendRejected(from, r);
+                yield true;
+            }
+            case Message.FetchSnapshot r -> {
+                snapshots.onChunkRequest(from, r, lastTickNanos);
+                yield false;
+            }
+            case Message.SnapshotChunk r -> {
+                snapshots.worker().onChunkResponse(from, r, payloads);
+                yield false;
+            }
             // Dropping is safe, since the sender retries, and it keeps the disk queue bounded.
             case Message.Forward ignored ->
                     !journal.full() && areValidCommands(payloads, journal.payloadBytesMax());
@@ -734,11 +744,8 @@ public final class Driver<R> implements Part {
      */
     private static boolean areValidCommands(List<Payload> forwarded, long bytesMax) {
         return forwarded.stream()
-                .allMatch(payload ->
-                        payload.kind() == Payload.Kind.COMMAND
-                                && !NodeCommand.isNodeCommand(payload)
-                                && payload.size() >= ProposalId.BYTES
-                                && payload.size() <= bytesMax);
+                .allMatch(
+                        payload -> EntryCodec.isForwardable(payload) && payload.size() <= bytesMax);
     }
 
     private void transfer(long ticket, ServerId to) {
@@ -772,7 +779,7 @@ public final class Driver<R> implements Part {
     }
 
     private void restoreCommitIndex(long index) {
-        if (!snapshots.isRebasing() && !repairs.isBlocked()) {
+        if (!snapshots.strategy().isRebasing() && !repairs.isBlocked()) {
             recorder.interrupt();
             List<Output> outputs = raft.restoreCommitIndex(index);
             observer.commitIndexRestored(raft, outputs);
@@ -823,12 +830,12 @@ public final class Driver<R> implements Part {
                 status = raft.status();
                 transfers.onEnded(ticket, done ? status.leader() : null);
             }
-            case Output.FetchSnapshot fetch -> snapshots.fetch(fetch);
+            case Output.FetchSnapshot fetch -> snapshots.installer().fetch(fetch);
             case Output.Restore restore -> {
                 if (restore.write() > 0) {
                     repairs.onLogReset();
                 }
-                snapshots.restore(restore);
+                snapshots.installer().restore(restore);
             }
         }
     }
@@ -874,7 +881,7 @@ public final class Driver<R> implements Part {
                 forwarder.onForwarded(sender.send(to, forward, payloads));
             }
             case Message.InstallSnapshot offer -> {
-                Message full = snapshots.toOffer(to, offer, raft, lastTickNanos);
+                Message full = snapshots.toOffer(to, offer, lastTickNanos);
                 if (full != null && readmission.allows(full)) {
                     sender.send(to, full, List.of());
                 }
@@ -917,7 +924,7 @@ public final class Driver<R> implements Part {
         proposals.failUndelivered(now, Reason.TIMED_OUT);
         membershipChanges.expire(now);
         applyRequests.forEach(queue -> queue.expire(now));
-        snapshots.requests().queue().expire(now);
+        snapshots.saver().requests().queue().expire(now);
         ReadOutcome failure = new ReadOutcome.Refused(Reason.TIMED_OUT);
         applier.removeExpiredReads(now).forEach(batch -> reads.complete(batch, failure));
     }
@@ -967,10 +974,10 @@ public final class Driver<R> implements Part {
         versions.endStartupWait();
         transfers.failAll();
         membershipChanges.failAll();
-        snapshots.discardDeferred();
+        snapshots.saver().discardDeferred();
         DriverInbox.failRequests(inbox.drain());
         applyRequests.forEach(DeadlineQueue::stop);
-        snapshots.requests().queue().stop();
+        snapshots.saver().requests().queue().stop();
         listeners.stop();
     }
 
@@ -1007,7 +1014,7 @@ public final class Driver<R> implements Part {
     }
 
     public SnapshotRequests snapshotRequests() {
-        return snapshots.requests();
+        return snapshots.saver().requests();
     }
 
     public Status status() {
@@ -1040,7 +1047,7 @@ public final class Driver<R> implements Part {
     }
 
     public long snapshotsWritten() {
-        return snapshots.completedWrites();
+        return snapshots.saver().completedWrites();
     }
 
     public long snapshotsRestored() {

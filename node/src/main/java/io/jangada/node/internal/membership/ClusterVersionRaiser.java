@@ -2,6 +2,8 @@ package io.jangada.node.internal.membership;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -115,7 +117,8 @@ public final class ClusterVersionRaiser {
             startAttempt(now);
         }
         if (confirmed.containsAll(required)
-                && propose.test(NodeState.raiseCommand(version, members).toPayload())) {
+                && propose.test(
+                        EntryCodec.encode(new NodeCommand.RaiseVersion(version, members.all())))) {
             proposedVersion = version;
         }
     }

@@ -6,6 +6,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
+import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
@@ -158,7 +159,7 @@ public final class ProposalForwarder<R> {
             int[] sizes = new int[batch.size()];
             for (int i = 0; i < sizes.length; i++) {
                 PendingProposal<R> pending = batch.get(i);
-                Payload payload = idOf(pending).wrap(pending.command);
+                Payload payload = EntryCodec.encode(idOf(pending), pending.command);
                 payloads.add(payload);
                 sizes[i] = payload.size();
             }
@@ -188,7 +189,7 @@ public final class ProposalForwarder<R> {
         if (fragment == null) {
             return false;
         }
-        Payload payload = fragment.encode();
+        Payload payload = EntryCodec.encode(fragment);
         sent = false;
         step.accept(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
         if (sent) {

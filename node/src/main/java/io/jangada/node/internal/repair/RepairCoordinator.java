@@ -52,9 +52,8 @@ public final class RepairCoordinator {
     private final DriverInbox inbox;
     private final DamagedEntries damaged;
     private final RepairPeers peers;
-    private final SnapshotCoordinator<?> snapshots;
+    private final SnapshotCoordinator snapshots;
     private final CommitDispatcher<?> dispatcher;
-    private final Consumer<Input> step;
     private final LogRepairer repairer;
     private final RepairResponder responder;
     private final SnapshotRequester requester;
@@ -79,7 +78,7 @@ public final class RepairCoordinator {
             DamagedEntries damaged,
             RepairPeers peers,
             ReadmissionGate readmission,
-            SnapshotCoordinator<?> snapshots,
+            SnapshotCoordinator snapshots,
             CommitDispatcher<?> dispatcher,
             Consumer<Input> step,
             Consumer<RepairInput> stepRepair,
@@ -106,7 +105,6 @@ public final class RepairCoordinator {
         this.peers = parts.peers;
         this.snapshots = parts.snapshots;
         this.dispatcher = parts.dispatcher;
-        this.step = parts.step;
         this.electionTimeoutNanos = electionTimeoutNanos;
         long retryNanos = electionTimeoutNanos / 2;
         this.repairer =
@@ -170,7 +168,7 @@ public final class RepairCoordinator {
                             from,
                             isStateLost() || state.isDamaged()
                                     ? new RepairMessage.SnapshotResponse(null, false)
-                                    : snapshots.offerForRepair(from, minIndex, raft, now));
+                                    : snapshots.offerForRepair(from, minIndex, now));
             case RepairMessage.SnapshotResponse response ->
                     requester.onResponse(from, message.term(), response);
             case RepairMessage.TurnRequest() -> turns.onRequest(from, now);
@@ -206,11 +204,11 @@ public final class RepairCoordinator {
         long index = snapshot.lastIncludedIndex();
         boolean replacesSuspects = repairer.trustEntriesOf(snapshot);
         if (replacesSuspects) {
-            snapshots.needSnapshotFor(index);
+            snapshots.installer().needSnapshotFor(index);
         }
-        snapshots.onDownloaded(snapshot, raft, step);
+        snapshots.installer().onDownloaded(snapshot);
         if (replacesSuspects) {
-            snapshots.compactPast(index, raft, step, now);
+            snapshots.compactPast(index, now);
             Check.that(
                     raft.status().firstLogIndex() > index,
                     "the entries that a snapshot has replaced were not compacted");
@@ -224,7 +222,7 @@ public final class RepairCoordinator {
 
     /** Called at the end of each turn. */
     public void update(long now) {
-        if (snapshots.isRebasing()) {
+        if (snapshots.strategy().isRebasing()) {
             return;
         }
         if (lostSnapshot != null) {
@@ -237,7 +235,7 @@ public final class RepairCoordinator {
         RepairAttempt attempt = repairer.attempt();
         boolean overdue = attempt != null && now - attempt.startedNanos >= electionTimeoutNanos;
         long neededByLog = attempt != null && overdue ? workAround(attempt, now) : 0;
-        snapshots.needSnapshotFor(Math.max(neededByLog, state.update(now)));
+        snapshots.installer().needSnapshotFor(Math.max(neededByLog, state.update(now)));
         stopIfHopeless(attempt, now);
         requester.update(now);
     }
@@ -251,7 +249,7 @@ public final class RepairCoordinator {
             lostSnapshot = null;
         } else if (peers.canRepair()) {
             lostSnapshot = null;
-            snapshots.continueWithoutState(SnapshotWorker.toSnapshot(lost), step);
+            snapshots.installer().continueWithoutState(SnapshotWorker.toSnapshot(lost));
         }
     }
 
@@ -264,7 +262,7 @@ public final class RepairCoordinator {
         long index = attempt.entry.index();
         warnIfDue(attempt, now);
         if (index <= status.lastApplied()) {
-            snapshots.compactPast(damaged.lastUpTo(status.lastApplied()), raft, step, now);
+            snapshots.compactPast(damaged.lastUpTo(status.lastApplied()), now);
             return 0;
         }
         if (status.role() == Standing.LEADER && attempt.isAbsentAtMajority(raft.members())) {
@@ -334,12 +332,12 @@ public final class RepairCoordinator {
     }
 
     private boolean isStateLost() {
-        return snapshots.isStateLost() || isPrefixLost();
+        return snapshots.installer().isStateLost() || isPrefixLost();
     }
 
     /** Whether this member cannot apply its log until it is repaired. */
     public boolean isBlocked() {
-        return snapshots.isStateLost()
+        return snapshots.installer().isStateLost()
                 || state.isOutOfService()
                 || damaged.firstAfter(dispatcher.dispatchedIndex()) != null;
     }
@@ -347,7 +345,7 @@ public final class RepairCoordinator {
     /** Whether another member would make a better leader. */
     public boolean shouldHandOver(long now) {
         RepairAttempt attempt = repairer.attempt();
-        return snapshots.isStateLost()
+        return snapshots.installer().isStateLost()
                 || state.isOutOfService()
                 || (attempt != null && isStuck(attempt, now));
     }
@@ -393,7 +391,7 @@ public final class RepairCoordinator {
 
     /** Whether the member waits for a snapshot that it has asked its peers for. */
     public boolean awaitsSnapshot() {
-        return snapshots.neededIndex() > 0;
+        return snapshots.installer().neededIndex() > 0;
     }
 
     public boolean isSnapshotPromised() {

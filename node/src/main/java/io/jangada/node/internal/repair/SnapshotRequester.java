@@ -24,7 +24,7 @@ final class SnapshotRequester {
 
     private final Raft raft;
     private final RepairPeers peers;
-    private final SnapshotCoordinator<?> snapshots;
+    private final SnapshotCoordinator snapshots;
     private final LogRepairer repairer;
     private final long retryNanos;
 
@@ -48,7 +48,7 @@ final class SnapshotRequester {
     SnapshotRequester(
             Raft raft,
             RepairPeers peers,
-            SnapshotCoordinator<?> snapshots,
+            SnapshotCoordinator snapshots,
             LogRepairer repairer,
             long retryNanos) {
         this.repairer = repairer;
@@ -77,7 +77,9 @@ final class SnapshotRequester {
     }
 
     private long requestedIndex() {
-        return snapshots.neededIndex() > 0 ? snapshots.neededIndex() : probeIndex;
+        return snapshots.installer().neededIndex() > 0
+                ? snapshots.installer().neededIndex()
+                : probeIndex;
     }
 
     void update(long now) {
@@ -121,8 +123,8 @@ final class SnapshotRequester {
         Snapshot offer = response.offer();
         promised = offer != null || response.preparing();
         offered = offer != null;
-        if (offer != null && snapshots.neededIndex() > 0 && mayDownload(offer, term)) {
-            snapshots.fetch(new Output.FetchSnapshot(from, offer));
+        if (offer != null && snapshots.installer().neededIndex() > 0 && mayDownload(offer, term)) {
+            snapshots.installer().fetch(new Output.FetchSnapshot(from, offer));
         } else if (promised && ++waits > waitsMax) {
             waitsMax *= 2;
             promised = false;
@@ -142,7 +144,7 @@ final class SnapshotRequester {
         // The commit index cannot pass a suspect entry, so the sender's term has to do.
         boolean committedThere =
                 repairer.mayTrustEntriesOf(offer) && raft.durableTerm() >= senderTerm;
-        return offer.lastIncludedIndex() >= snapshots.neededIndex()
+        return offer.lastIncludedIndex() >= snapshots.installer().neededIndex()
                 && (committedHere || committedThere);
     }
 }

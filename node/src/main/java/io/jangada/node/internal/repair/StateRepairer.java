@@ -10,7 +10,6 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import java.lang.System.Logger.Level;
-import java.util.Objects;
 
 /**
  * Carries out what {@link StateReplacement} decides about a damaged state machine. Owned by the
@@ -25,7 +24,7 @@ final class StateRepairer {
     private final Applier<?> applier;
     private final MachineDamage damage;
     private final CommitDispatcher<?> dispatcher;
-    private final SnapshotCoordinator<?> snapshots;
+    private final SnapshotCoordinator snapshots;
     private final RepairPeers peers;
     private final Runnable proposeEmptyEntry;
     private final SnapshotRequester requester;
@@ -109,7 +108,7 @@ final class StateRepairer {
             requester.probe(0);
             return 0;
         }
-        long stored = Objects.requireNonNull(applier.durable()).stored().index();
+        long stored = applier.stored().index();
         long ahead =
                 Math.max(Math.max(dispatcher.dispatchedIndex(), status.snapshotIndex()), stored)
                         + 1;

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.session;
 
-import io.jangada.raft.Bytes;
+import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.internal.wire.SessionCommand;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -53,9 +53,9 @@ public final class SessionExpirer {
     /**
      * Proposes the expiry of the sessions that are due. Call it regularly on the leader.
      *
-     * @param propose appends a command with this body to the log, and returns false if it cannot
+     * @param propose appends the command to the log, and returns false if it cannot
      */
-    public void expireIdle(long now, Predicate<Bytes> propose) {
+    public void expireIdle(long now, Predicate<NodeCommand.ExpireSessions> propose) {
         if (table.isEmpty()
                 || (scannedEpoch == epoch && now - scannedAtNanos < SCAN_INTERVAL_NANOS)) {
             return;
@@ -69,7 +69,7 @@ public final class SessionExpirer {
             }
         }
         // An appended command is lost only with the leadership, which restarts the timers.
-        if (!due.isEmpty() && propose.test(encode(due))) {
+        if (!due.isEmpty() && propose.test(commandFor(due))) {
             due.forEach(timer -> timer.proposed = true);
         }
     }
@@ -88,22 +88,9 @@ public final class SessionExpirer {
         return !timer.proposed && now - timer.sinceNanos >= timeoutNanos;
     }
 
-    private static Bytes encode(List<IdleTimer> due) {
-        ByteBuffer to = ByteBuffer.allocate(due.size() * Long.BYTES);
-        due.forEach(timer -> to.putLong(timer.lastUsedIndex));
-        return Bytes.owned(to.array());
-    }
-
-    /** Returns the log indexes in the body of a command. */
-    static long[] decode(Bytes body) {
-        if (body.size() % Long.BYTES != 0) {
-            throw new IllegalArgumentException(
-                    "the command that expires sessions is malformed: it has "
-                            + body.size()
-                            + " bytes");
-        }
-        long[] indexes = new long[body.size() / Long.BYTES];
-        body.buffer().asLongBuffer().get(indexes);
-        return indexes;
+    private static NodeCommand.ExpireSessions commandFor(List<IdleTimer> due) {
+        return new NodeCommand.ExpireSessions(
+                SessionCommand.CLUSTER_VERSION,
+                due.stream().map(timer -> timer.lastUsedIndex).toList());
     }
 }

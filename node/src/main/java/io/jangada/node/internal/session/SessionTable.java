@@ -1,5 +1,6 @@
 package io.jangada.node.internal.session;
 
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
@@ -73,13 +74,11 @@ public final class SessionTable {
     }
 
     /**
-     * Applies the body of an expiry command from {@link SessionExpirer}. A session that was used
-     * after the leader looked at it stays open.
-     *
-     * @throws IllegalArgumentException if the body is malformed
+     * Applies an expiry command from {@link SessionExpirer}. A session that was used after the
+     * leader looked at it stays open.
      */
-    public void expire(Bytes body) {
-        for (long lastUsedIndex : SessionExpirer.decode(body)) {
+    public void expire(NodeCommand.ExpireSessions command) {
+        for (long lastUsedIndex : command.lastUsedIndexes()) {
             Session idle = byLastUsedIndex.get(lastUsedIndex);
             if (idle != null) {
                 remove(idle);

@@ -15,6 +15,7 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -56,6 +57,7 @@ final class SnapshotTransfers {
     }
 
     private final SnapshotPolicy policy;
+    private final Raft raft;
     private final Journal journal;
     private final Checkpointer checkpointer;
     private final SnapshotExporter exporter;
@@ -75,24 +77,19 @@ final class SnapshotTransfers {
     /** When the export counts as unused, unless it is requested before. */
     private long unusedAtNanos;
 
-    SnapshotTransfers(
-            SnapshotPolicy policy,
-            Journal journal,
-            Checkpointer checkpointer,
-            SnapshotExporter exporter,
-            SnapshotBackoff backoff,
-            long now) {
-        this.policy = policy;
-        this.journal = journal;
+    SnapshotTransfers(SnapshotContext context, Checkpointer checkpointer, long now) {
+        this.policy = context.config().snapshots();
+        this.raft = context.raft();
+        this.journal = context.journal();
         this.checkpointer = checkpointer;
-        this.exporter = exporter;
-        this.backoff = backoff;
+        this.exporter = Objects.requireNonNull(context.worker().exporter());
+        this.backoff = new SnapshotBackoff(context.config().core().electionTimeoutMin());
         this.captureNotBeforeNanos = now;
     }
 
     /** Returns the snapshot to offer to a follower that needs one, or null if none is ready. */
-    @Nullable Snapshot offer(ServerId follower, Raft raft, long now) {
-        PeerStatus peer = find(follower, raft);
+    @Nullable Snapshot offer(ServerId follower, long now) {
+        PeerStatus peer = find(follower);
         if (peer == null || !peer.heard()) {
             return null;
         }
@@ -134,14 +131,14 @@ final class SnapshotTransfers {
         return capturing;
     }
 
-    private static @Nullable PeerStatus find(ServerId follower, Raft raft) {
+    private @Nullable PeerStatus find(ServerId follower) {
         return raft.peers().stream()
                 .filter(peer -> peer.peer().equals(follower))
                 .findAny()
                 .orElse(null);
     }
 
-    void onCaptured(DriverInbox.ExportCaptured event, Raft raft, long now) {
+    void onCaptured(DriverInbox.ExportCaptured event, long now) {
         capturing = false;
         Image image = event.image();
         long index = event.index();
@@ -213,7 +210,7 @@ final class SnapshotTransfers {
     }
 
     /** Ends the transfers that are complete or abandoned, and releases an export that is no use. */
-    void tick(long now, Raft raft) {
+    void tick(long now) {
         repairRequests.values().removeIf(then -> now - then >= UNUSED_NANOS);
         if (transfers.isEmpty() && export == null) {
             return;
@@ -222,7 +219,7 @@ final class SnapshotTransfers {
         boolean neededBefore = isExportNeeded();
         transfers
                 .entrySet()
-                .removeIf(each -> !update(each.getValue(), find(each.getKey(), raft), status, now));
+                .removeIf(each -> !update(each.getValue(), find(each.getKey()), status, now));
         if (export == null) {
             return;
         }

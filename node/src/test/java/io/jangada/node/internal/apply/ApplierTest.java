@@ -13,6 +13,8 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.ResultCodec;
@@ -77,16 +79,16 @@ class ApplierTest {
         applier.apply(
                 1,
                 List.of(
-                        new ProposalId(SELF, BOOT, 1, true).wrap(open),
-                        NodeState.raiseCommand(2, Members.of(SELF)).toPayload(),
-                        new ProposalId(SELF, BOOT, 2, true).wrap(Bytes.utf8("7")),
-                        new ProposalId(SELF, BOOT, 3, true).wrap(open)),
+                        EntryCodec.encode(new ProposalId(SELF, BOOT, 1, true), open),
+                        EntryCodec.encode(new NodeCommand.RaiseVersion(2, Members.of(SELF).all())),
+                        EntryCodec.encode(new ProposalId(SELF, BOOT, 2, true), Bytes.utf8("7")),
+                        EntryCodec.encode(new ProposalId(SELF, BOOT, 3, true), open)),
                 _ -> 1);
         applier.turn();
 
         assertThat(applier.lastApplied()).isEqualTo(4);
         assertThat(counter.sum).isZero();
-        assertThat(applier.sessions().stats().sessions()).isEqualTo(1);
+        assertThat(applier.entries().sessions().stats().sessions()).isEqualTo(1);
         assertThat(applier.snapshotBytes())
                 .isEqualTo(
                         applier.state().sessions().encode().stream().mapToLong(Bytes::size).sum());
@@ -176,7 +178,9 @@ class ApplierTest {
         PendingProposals.PendingProposal<Long> pending =
                 new PendingProposals.PendingProposal<>(Bytes.utf8("5"), 100);
         assertThat(proposals.offer(pending)).isNull();
-        Payload other = new ProposalId(SELF, BOOT + 1, pending.sequence).wrap(Bytes.utf8("3"));
+        Payload other =
+                EntryCodec.encode(
+                        new ProposalId(SELF, BOOT + 1, pending.sequence), Bytes.utf8("3"));
         applier.apply(1, List.of(other), _ -> 1);
         applier.turn();
         assertThat(pending.future).isNotDone();
@@ -188,7 +192,7 @@ class ApplierTest {
 
     @Test
     void reportsStateMachineExceptionAndStopsApplying() {
-        Payload bad = new ProposalId(SELF, BOOT, 1).wrap(Bytes.utf8("not a number"));
+        Payload bad = EntryCodec.encode(new ProposalId(SELF, BOOT, 1), Bytes.utf8("not a number"));
         applier.apply(1, List.of(bad, command(7, 2)), _ -> 1);
         applier.turn();
         applier.apply(3, List.of(command(8, 3)), _ -> 1);
@@ -218,8 +222,9 @@ class ApplierTest {
 
     @Test
     void buildsResultsOnlyForProposalsOfCurrentBoot() {
-        Payload replayed = new ProposalId(SELF, BOOT - 1, 1).wrap(Bytes.utf8("1"));
-        Payload foreign = new ProposalId(new ServerId(2), BOOT, 1).wrap(Bytes.utf8("2"));
+        Payload replayed = EntryCodec.encode(new ProposalId(SELF, BOOT - 1, 1), Bytes.utf8("1"));
+        Payload foreign =
+                EntryCodec.encode(new ProposalId(new ServerId(2), BOOT, 1), Bytes.utf8("2"));
         applier.apply(1, List.of(replayed, foreign, command(4, 1)), _ -> 1);
         applier.turn();
 
@@ -235,7 +240,8 @@ class ApplierTest {
     }
 
     private static Payload command(long amount, long sequence) {
-        return new ProposalId(SELF, BOOT, sequence).wrap(Bytes.utf8(Long.toString(amount)));
+        return EntryCodec.encode(
+                new ProposalId(SELF, BOOT, sequence), Bytes.utf8(Long.toString(amount)));
     }
 
     private static SnapshotChunkQueue chunkQueue(long index) {

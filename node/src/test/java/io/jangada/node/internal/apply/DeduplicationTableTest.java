@@ -3,6 +3,8 @@ package io.jangada.node.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -148,10 +150,10 @@ class DeduplicationTableTest {
     @Test
     void payloadRoundTripsIdAndCommand() {
         ProposalId id = new ProposalId(A, -7, (1L << 62) - 1);
-        Payload payload = id.wrap(Bytes.utf8("x=1"));
+        Payload payload = EntryCodec.encode(id, Bytes.utf8("x=1"));
 
-        assertThat(ProposalId.of(payload)).isEqualTo(id);
-        assertThat(ProposalId.command(payload).text()).isEqualTo("x=1");
+        assertThat(EntryCodec.decode(payload))
+                .isEqualTo(new EntryContent.Command(id, Bytes.utf8("x=1")));
         assertThat(payload.size()).isEqualTo(ProposalId.BYTES + 3);
     }
 }

@@ -8,6 +8,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
@@ -48,7 +50,7 @@ final class FragmentAssemblerTest {
 
     @Test
     void payloadFormatIsStable() {
-        Payload payload = fragment(ID, 1).encode();
+        Payload payload = EntryCodec.encode(fragment(ID, 1));
         assertThat(HexFormat.of().formatHex(payload.bytes().toArray()))
                 .isEqualTo(
                         "0000000000000001"
@@ -57,7 +59,7 @@ final class FragmentAssemblerTest {
                                 + "00000006"
                                 + "00000002"
                                 + "6262");
-        assertThat(Fragment.decode(payload)).isEqualTo(fragment(ID, 1));
+        assertThat(EntryCodec.decode(payload)).isEqualTo(fragment(ID, 1));
     }
 
     @Test
@@ -70,7 +72,9 @@ final class FragmentAssemblerTest {
                                 new Fragment(ID, 6, 5, part),
                                 new Fragment(ID, Integer.MAX_VALUE, Integer.MAX_VALUE, part),
                                 new Fragment(new ProposalId(ONE, 9, Long.MIN_VALUE), 6, 0, part)))
-                .allSatisfy(fragment -> assertThat(Fragment.decode(fragment.encode())).isNull());
+                .allSatisfy(fragment ->
+                        assertThat(EntryCodec.decode(EntryCodec.encode(fragment)))
+                                .isInstanceOf(EntryContent.MalformedFragment.class));
     }
 
     @Test

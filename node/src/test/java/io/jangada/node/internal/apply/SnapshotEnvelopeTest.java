@@ -7,6 +7,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -81,9 +82,9 @@ class SnapshotEnvelopeTest {
     void writesSectionsAfterRaise() {
         restore(envelope("01" + COUNTERS + ROW));
         Members both = Members.of(new ServerId(1), new ServerId(2));
-        state.apply(NodeState.raiseCommand(2, both), table);
+        state.apply(new NodeCommand.RaiseVersion(2, both.all()), table);
         state.onConfiguration(Members.of(new ServerId(1)));
-        state.apply(NodeState.raiseCommand(2, both), table);
+        state.apply(new NodeCommand.RaiseVersion(2, both.all()), table);
         assertThat(write())
                 .isEqualTo(envelope("0200000002" + COUNTERS + TABLE_SECTION + REMOVED_SECTION));
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.Config;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -60,14 +62,16 @@ class ClusterVersionRaiserTest {
     void proposesOnceWhenAllHaveAnswered() {
         answer(B, TERM, round, 2);
         answer(B, TERM, round, 3);
-        assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
+        assertThat(proposed)
+                .containsExactly(EntryCodec.encode(new NodeCommand.RaiseVersion(2, MEMBERS.all())));
     }
 
     @Test
     void newClusterDoesNotWaitForAnAbsentFounder() {
         absent = Set.of(B);
         answer(A, TERM, round, 2);
-        assertThat(proposed).containsExactly(NodeState.raiseCommand(2, MEMBERS).toPayload());
+        assertThat(proposed)
+                .containsExactly(EntryCodec.encode(new NodeCommand.RaiseVersion(2, MEMBERS.all())));
     }
 
     @Test

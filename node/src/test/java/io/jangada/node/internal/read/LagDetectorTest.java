@@ -2,6 +2,7 @@ package io.jangada.node.internal.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -59,7 +60,7 @@ class LagDetectorTest {
 
     private void receive(long now, int bytes) {
         Bytes command = Bytes.owned(new byte[bytes]);
-        lag.observeTraffic(now, List.of(new ProposalId(OTHER, 1, 1).wrap(command)));
+        lag.observeTraffic(now, List.of(EntryCodec.encode(new ProposalId(OTHER, 1, 1), command)));
     }
 
     private void beginBurst(long commitIndex) {

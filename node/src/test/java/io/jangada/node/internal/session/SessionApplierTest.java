@@ -13,6 +13,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
@@ -269,13 +270,15 @@ class SessionApplierTest {
         }
         long second = 1_000_000_000;
         SessionExpirer expirer = new SessionExpirer(table, 3 * Long.BYTES);
-        List<Bytes> proposed = new ArrayList<>();
+        List<NodeCommand.ExpireSessions> proposed = new ArrayList<>();
         expirer.expireIdle(0, proposed::add);
         expirer.expireIdle(second, _ -> false);
         for (int i = 2; i < 5; i++) {
             expirer.expireIdle(i * second, proposed::add);
         }
-        assertThat(proposed).extracting(Bytes::size).containsExactly(24, 16);
+        assertThat(proposed)
+                .extracting(each -> each.lastUsedIndexes().size())
+                .containsExactly(3, 2);
         proposed.forEach(table::expire);
         proposed.forEach(table::expire);
         assertThat(stats.sessions()).isZero();

@@ -110,13 +110,6 @@ class SessionFormatTest {
                 .withMessageContaining(why);
     }
 
-    @Test
-    void rejectsMalformedExpiry() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new SessionTable().expire(bytes(longs(3) + "00")))
-                .withMessageContaining("it has 9 bytes");
-    }
-
     /** Whatever a decoder accepts is encoded to the same bytes again. */
     @Test
     @Tag("fuzz")

@@ -4,13 +4,15 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Member;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
-import io.jangada.sim.check.RepairFrames;
 import io.jangada.sim.world.DurableCase;
 
 import java.util.List;
@@ -181,10 +183,11 @@ public final class DurabilityCheck {
     }
 
     public void onReceive(Frame frame) {
-        followerNeedsSnapshot |= RepairFrames.isSnapshotRequest(frame);
-        chunkReceived |=
-                frame.message() instanceof Message.SnapshotChunk chunk
-                        && chunk.lastIncludedIndex() > 0;
+        PeerMessage message = PeerCodec.decode(frame);
+        followerNeedsSnapshot |=
+                message instanceof PeerMessage.Repair repair
+                        && repair.message() instanceof RepairMessage.SnapshotRequest;
+        chunkReceived |= message instanceof PeerMessage.ChunkResponse;
     }
 
     /**

@@ -1,9 +1,8 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.raft.Message;
+import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.check.RepairFrames;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.Setup;
 
@@ -99,12 +98,10 @@ public final class SimNetwork {
     }
 
     private static int connection(Frame frame) {
-        return switch (frame.message()) {
-            case Message.AppendEntries ignored -> 0;
-            case Message.Forward ignored -> 0;
-            case Message.FetchSnapshot fetch -> fetch.lastIncludedIndex() == 0 ? 1 : 2;
-            case Message.SnapshotChunk ignored -> RepairFrames.isProgress(frame) ? 1 : 2;
-            default -> 1;
+        return switch (TrafficClass.of(frame.message())) {
+            case APPEND -> 0;
+            case CONTROL -> 1;
+            case BULK -> 2;
         };
     }
 

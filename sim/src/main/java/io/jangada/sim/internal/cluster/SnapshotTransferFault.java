@@ -1,9 +1,10 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.world.Coverage;
@@ -129,8 +130,7 @@ final class SnapshotTransferFault {
 
     void onSend(ServerId to, Frame frame) {
         if (!ended
-                && frame.message() instanceof Message.FetchSnapshot fetch
-                && fetch.lastIncludedIndex() > 0
+                && PeerCodec.decode(frame) instanceof PeerMessage.ChunkRequest(var fetch)
                 && fetch.offset() >= 0) {
             unnoticed &= !requestCounts.containsKey(fetch.offset());
             requestCounts.merge(fetch.offset(), 1, Integer::sum);
@@ -152,10 +152,10 @@ final class SnapshotTransferFault {
     Frame onReceive(Frame frame) {
         if (injected
                 || interrupt.how() != Trouble.How.DAMAGE_ON_THE_WAY
-                || !(frame.message() instanceof Message.SnapshotChunk chunk)
-                || chunk.lastIncludedIndex() == 0
+                || !(PeerCodec.decode(frame)
+                        instanceof PeerMessage.ChunkResponse(var chunk, var payloads))
                 || chunk.offset() < 0
-                || frame.payloads().isEmpty()
+                || payloads.isEmpty()
                 || ++chunksReceived < interrupt.chunks()) {
             return frame;
         }
@@ -164,7 +164,7 @@ final class SnapshotTransferFault {
         unnoticed = true;
         justifiedRepeats = totalRequests() - written;
         corruptOffset = chunk.offset();
-        Payload payload = frame.payloads().getFirst();
+        Payload payload = payloads.getFirst();
         byte[] bytes = new byte[payload.size()];
         payload.bytes().buffer().get(bytes);
         bytes[world.bitRot().below(bytes.length)] ^= 1;

@@ -3,14 +3,16 @@ package io.jangada.sim.internal.extension;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.check.RepairFrames;
 import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -93,13 +95,12 @@ final class ClusterVersionCheck {
         }
     }
 
-    /** A node command has the member id 0, then the version, then the type, which is 1. */
     private static boolean isRaise(Payload payload) {
-        return isNodeCommand(payload) && payload.bytes().buffer().slice().getLong(16) == 1;
+        return EntryCodec.decode(payload) instanceof NodeCommand.RaiseVersion;
     }
 
     private static boolean isNodeCommand(Payload payload) {
-        return payload.kind() == Payload.Kind.COMMAND && payload.bytes().buffer().getLong() == 0;
+        return EntryCodec.decode(payload) instanceof NodeCommand;
     }
 
     private void checkAllows(SimHost<?> leader, ServerId member) {
@@ -138,10 +139,14 @@ final class ClusterVersionCheck {
 
     /** Until a raise is proposed, members send only what the old release reads. */
     void onSend(SimHost<?> from, ServerId to, Frame frame) {
-        if (isRaiseProposed() || frame.payloads().isEmpty() || RepairFrames.isProgress(frame)) {
+        if (isRaiseProposed() || frame.payloads().isEmpty()) {
             return;
         }
-        if (RepairFrames.isRepair(frame)) {
+        PeerMessage message = PeerCodec.decode(frame);
+        if (message instanceof PeerMessage.Progress) {
+            return;
+        }
+        if (message instanceof PeerMessage.Repair) {
             // The sender may not have had the hello of a peer that has gone back to the old
             // release.
             if (!hasAllowedLatest(from.number) || !hasAllowedLatest((int) to.value() - 1)) {
@@ -154,8 +159,8 @@ final class ClusterVersionCheck {
             return;
         }
         boolean newFormat =
-                frame.message() instanceof Message.SnapshotChunk chunk
-                        ? chunk.offset() == 0 && snapshotFormat(frame.payloads().getFirst()) != 1
+                message instanceof PeerMessage.ChunkResponse(var chunk, var payloads)
+                        ? chunk.offset() == 0 && snapshotFormat(payloads.getFirst()) != 1
                         : frame.payloads().stream().anyMatch(ClusterVersionCheck::isNodeCommand);
         if (newFormat) {
             report("V2", "%s sent a new format before any raise, in %s", from.id, frame.message());

@@ -2,13 +2,15 @@ package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.check.RepairFrames;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -107,7 +109,9 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
 
     @Override
     public boolean onArrival(SimHost<?> from, SimHost<?> to, Frame frame) {
-        if (RepairFrames.isSnapshotOffer(frame)) {
+        if (PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
+                && repair.message() instanceof RepairMessage.SnapshotResponse response
+                && response.offer() != null) {
             mayStopServing.add(to.id);
         }
         return true;
@@ -137,7 +141,9 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
 
     @Override
     public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
-        if (RepairFrames.isTurnGrant(frame)) {
+        if (PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
+                && repair.message() instanceof RepairMessage.TurnResponse response
+                && response.granted()) {
             long now = from.clock.read(world.eventQueue().now());
             Grant last = lastGrants.put(from.id, new Grant(to.id, now));
             if (last != null

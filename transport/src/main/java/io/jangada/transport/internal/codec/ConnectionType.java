@@ -1,5 +1,6 @@
 package io.jangada.transport.internal.codec;
 
+import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.raft.Message;
 
 import org.jspecify.annotations.Nullable;
@@ -46,37 +47,12 @@ public enum ConnectionType {
         return this != SNAPSHOT;
     }
 
-    /**
-     * Index 0 with a term stands for an exchange about the applied index. Leadership transfers wait
-     * for it, so it must not wait for chunks or for their connection.
-     */
-    private static ConnectionType ofChunk(long index, long term) {
-        return index == 0 && term > 0 ? CONTROL : SNAPSHOT;
-    }
-
     /** Returns the connection that carries {@code message}. */
     public static ConnectionType of(Message message) {
-        return switch (message) {
-            case Message.AppendEntries ignored -> APPEND;
-            case Message.Forward ignored -> APPEND;
-            case Message.FetchSnapshot fetch ->
-                    ofChunk(fetch.lastIncludedIndex(), fetch.lastIncludedTerm());
-            case Message.SnapshotChunk chunk ->
-                    ofChunk(chunk.lastIncludedIndex(), chunk.lastIncludedTerm());
-            case Message.PreVote ignored -> CONTROL;
-            case Message.PreVoteReply ignored -> CONTROL;
-            case Message.RequestVote ignored -> CONTROL;
-            case Message.RequestVoteReply ignored -> CONTROL;
-            case Message.AppendAccepted ignored -> CONTROL;
-            case Message.AppendRejected ignored -> CONTROL;
-            case Message.Heartbeat ignored -> CONTROL;
-            case Message.HeartbeatReply ignored -> CONTROL;
-            case Message.TimeoutNow ignored -> CONTROL;
-            case Message.InstallSnapshot ignored -> CONTROL;
-            case Message.ChangeMembers ignored -> CONTROL;
-            case Message.ChangeMembersReply ignored -> CONTROL;
-            case Message.ReadIndex ignored -> CONTROL;
-            case Message.ReadIndexReply ignored -> CONTROL;
+        return switch (TrafficClass.of(message)) {
+            case CONTROL -> CONTROL;
+            case APPEND -> APPEND;
+            case BULK -> SNAPSHOT;
         };
     }
 }

@@ -1,0 +1,242 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Outcome;
+import io.jangada.node.Reason;
+import io.jangada.node.SessionOutcome;
+import io.jangada.node.StateMachine;
+import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.session.SessionApplier;
+import io.jangada.node.internal.session.SessionReply;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.internal.wire.SessionCommand;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Gives one committed entry its effect on the state machine and on the member's {@link OwnState}.
+ * It holds the results of this member's proposals until their batch is published. Owned by the
+ * apply thread.
+ */
+public final class EntryApplier<R> {
+    /**
+     * An applied proposal of this member.
+     *
+     * @param result what the state machine returned for it, if anything
+     * @param deliver answers the caller; false if the caller already has an answer
+     */
+    private record Completion<R>(
+            PendingProposals.PendingProposal<R> pending,
+            @Nullable R result,
+            BooleanSupplier deliver) {}
+
+    private final MachineAdapter<R> adapter;
+    private final StateMachine<R> machine;
+    private final OwnState own;
+    private final SessionApplier<R> sessions;
+    private final PendingProposals<R> proposals;
+    private final ServerId self;
+    private final long boot;
+    private final Runnable requestSnapshot;
+    private List<Completion<R>> completions = new ArrayList<>();
+    private volatile long duplicates;
+
+    /** The newest fragment of this member's incomplete command after the last batch, or null. */
+    private volatile @Nullable Fragment ownFragment;
+
+    EntryApplier(
+            MachineAdapter<R> adapter,
+            OwnState own,
+            PendingProposals<R> proposals,
+            ServerId self,
+            long boot,
+            Runnable requestSnapshot) {
+        this.adapter = adapter;
+        this.machine = adapter.target();
+        this.own = own;
+        this.sessions = adapter.newSessionApplier(own.node.sessions());
+        this.proposals = proposals;
+        this.self = self;
+        this.boot = boot;
+        this.requestSnapshot = requestSnapshot;
+    }
+
+    void apply(long index, EntryContent content) {
+        own.fragments().discardIdle(index);
+        switch (content) {
+            case EntryContent.Proposed proposal -> applyProposal(index, proposal);
+            case Fragment fragment -> applyFragment(index, fragment);
+            case NodeCommand command -> applyNodeCommand(command);
+            case EntryContent.Configuration(Members members) -> {
+                if (own.onConfiguration(members) && members.all().contains(self)) {
+                    // After a restart, only a snapshot proves that the removal was committed.
+                    requestSnapshot.run();
+                }
+            }
+            case EntryContent.NoOp ignored -> {}
+            case EntryContent.MalformedFragment ignored -> {}
+        }
+    }
+
+    private void applyFragment(long index, Fragment fragment) {
+        ProposalId id = fragment.id();
+        if (id.sequence() <= own.deduplication().highestSequence(id.member(), id.boot())) {
+            duplicates = duplicates() + 1;
+            return;
+        }
+        Bytes command = own.fragments().add(index, fragment);
+        if (command != null) {
+            applyProposal(index, EntryCodec.decode(id, command));
+        }
+    }
+
+    private void applyProposal(long index, EntryContent.Proposed proposal) {
+        ProposalId id = proposal.id();
+        if (!own.deduplication().admit(id)) {
+            duplicates = duplicates() + 1;
+            return;
+        }
+        own.fragments().onCommand(id);
+        if (isOwn(id)) {
+            adapter.requireCoversStored(index - 1);
+        }
+        switch (proposal) {
+            case EntryContent.Command plain -> applyCommand(index, id, plain.command());
+            case EntryContent.InSession session -> applyInSession(index, id, session.command());
+        }
+    }
+
+    private void applyCommand(long index, ProposalId id, Bytes command) {
+        if (!isOwn(id)) {
+            machine.applyWithoutResult(index, command);
+            return;
+        }
+        R result = machine.apply(index, command);
+        PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
+        if (pending != null) {
+            Outcome<R> outcome = new Outcome.Applied<>(index, result);
+            completions.add(
+                    new Completion<>(pending, result, () -> pending.future.complete(outcome)));
+        } else {
+            release(result);
+        }
+    }
+
+    private void applyInSession(long index, ProposalId id, @Nullable SessionCommand command) {
+        if (command == null || own.node.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
+            return; // No member proposes this, and every member drops it alike.
+        }
+        SessionReply<R> reply = sessions.apply(index, command, id.boot(), isOwn(id));
+        PendingProposals.PendingProposal<R> pending =
+                isOwn(id) ? proposals.onApplied(id.sequence()) : null;
+        R result = firstResult(reply);
+        if (pending != null) {
+            completions.add(
+                    new Completion<>(pending, result, () -> pending.completeSession(reply)));
+        } else {
+            release(result);
+        }
+    }
+
+    private void applyNodeCommand(NodeCommand command) {
+        int before = own.node.clusterVersion();
+        own.node.apply(command, own.deduplication());
+        if (own.node.clusterVersion() > before) {
+            machine.clusterVersionRaised(own.node.clusterVersion());
+        }
+    }
+
+    /** Called when a snapshot has taken the place of the entries that it includes. */
+    void onRestored(Snapshot snapshot) {
+        sessions.onRestored();
+        own.onConfiguration(snapshot.members());
+        if (own.node.clusterVersion() > ClusterVersion.INITIAL) {
+            machine.clusterVersionRaised(own.node.clusterVersion());
+        }
+        adapter.onEntryApplied(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+        // The snapshot may contain proposals of this member. They were applied, but their results
+        // are unknown here.
+        proposals.onSnapshotRestored(own.deduplication().highestSequence(self, boot));
+    }
+
+    /** Called when the state machine has published a batch or a restored snapshot. */
+    void onPublished() {
+        ownFragment = own.fragments().last(self);
+    }
+
+    /** Answers the batch's proposals with their results, or with {@code failure} if not null. */
+    void completeProposals(@Nullable Reason failure) {
+        List<Completion<R>> batch = completions;
+        if (batch.isEmpty()) {
+            return;
+        }
+        completions = new ArrayList<>();
+        for (Completion<R> completion : batch) {
+            if (failure != null) {
+                completion.pending().future.complete(new Outcome.Refused<>(failure));
+            }
+            if (failure != null || !completion.deliver().getAsBoolean()) {
+                release(completion.result());
+            }
+        }
+        proposals.onDelivered();
+    }
+
+    private void release(@Nullable R result) {
+        if (result != null) {
+            adapter.releaseResult(result);
+        }
+    }
+
+    /** Returns the result in a reply if it comes from the state machine, and not from the cache. */
+    private static <R> @Nullable R firstResult(@Nullable SessionReply<R> reply) {
+        return reply instanceof SessionReply.Answered<R> answered
+                        && answered.outcome()
+                                instanceof
+                                SessionOutcome.Applied<R>(long index, R result, boolean repeated)
+                        && !repeated
+                ? result
+                : null;
+    }
+
+    private boolean isOwn(ProposalId id) {
+        return id.boot() == boot && id.member().equals(self);
+    }
+
+    /**
+     * Returns how many bytes of this boot's proposal {@code sequence} are applied as fragments; 0
+     * once it is complete. Any thread.
+     */
+    public int assembledBytes(long sequence) {
+        Fragment last = ownFragment;
+        return last != null && isOwn(last.id()) && last.id().sequence() == sequence
+                ? last.end()
+                : 0;
+    }
+
+    public SessionApplier<R> sessions() {
+        return sessions;
+    }
+
+    /** The number of boots in the deduplication table. */
+    public int trackedBoots() {
+        return own.deduplication().size();
+    }
+
+    /** The number of commands that were dropped as duplicates or as out of order. Any thread. */
+    public long duplicates() {
+        return duplicates;
+    }
+}

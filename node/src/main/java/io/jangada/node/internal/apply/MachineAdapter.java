@@ -1,0 +1,86 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Loader;
+import io.jangada.node.Patcher;
+import io.jangada.node.StateMachine;
+import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.session.SessionApplier;
+import io.jangada.node.internal.session.SessionTable;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Gives the apply thread one view of both kinds of state machine. The defaults describe a machine
+ * in memory: it starts empty, needs no disk, and is never damaged. Methods without a comment stand
+ * for those of {@link DurableStateMachine}.
+ */
+sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachineAdapter {
+    record InMemory<R>(StateMachine<R> target) implements MachineAdapter<R> {}
+
+    /** The machine that is given every entry after the member's snapshot. */
+    StateMachine<R> target();
+
+    default SessionApplier<R> newSessionApplier(SessionTable table) {
+        return new SessionApplier<>(target(), table);
+    }
+
+    /** Returns the restorer for the machine's part of a snapshot, by its cluster version. */
+    default IntFunction<Loader> restorer(SnapshotChunkQueue chunks) {
+        Loader loader = target().restorer();
+        return version -> loader;
+    }
+
+    /** The position of the machine's state at the start. Any thread. */
+    default Position stored() {
+        return Position.NONE;
+    }
+
+    /** Whether the member's own state is still behind the machine's. */
+    default boolean isReplaying() {
+        return false;
+    }
+
+    /** Checks an index that must cover everything that was committed before this start. */
+    default void requireCoversStored(long commitIndex) {}
+
+    /** Copies the terms that {@link #onEntryApplied} needs out of the log. Driver thread. */
+    default LongUnaryOperator copyTerms(long first, int count, LongUnaryOperator termAt) {
+        return index -> 0;
+    }
+
+    /** Called after each entry, and after a snapshot that ends with it. */
+    default void onEntryApplied(long entryIndex, long entryTerm) {}
+
+    /** See {@link Applier#flushMachine}. */
+    default @Nullable BooleanSupplier flush(long lastApplied) {
+        return null;
+    }
+
+    default boolean isBatchFull() {
+        return false;
+    }
+
+    default boolean isDiskFull() {
+        return false;
+    }
+
+    default void releaseResult(R result) {}
+
+    default @Nullable String damage() {
+        return null;
+    }
+
+    default boolean isCausedByDamage(Throwable thrown) {
+        return false;
+    }
+
+    default @Nullable Patcher patcher() {
+        return null;
+    }
+}

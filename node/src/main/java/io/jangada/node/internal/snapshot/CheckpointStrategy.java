@@ -1,0 +1,218 @@
+package io.jangada.node.internal.snapshot;
+
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Image;
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.Checkpointer;
+import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.raft.Input;
+import io.jangada.raft.Message;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.util.function.Consumer;
+
+/**
+ * For a durable state machine: a checkpoint of the member's own state compacts the log, and peers
+ * get an export that is captured for them; see {@link SnapshotTransfers}.
+ */
+final class CheckpointStrategy implements SnapshotStrategy {
+    private static final System.Logger LOG = System.getLogger(SnapshotCoordinator.class.getName());
+
+    private sealed interface Phase {}
+
+    /** The machine is ahead of the log, which {@code checkpoint} has yet to replace. */
+    private record Rebasing(Snapshot checkpoint) implements Phase {}
+
+    private record Running() implements Phase {}
+
+    private final Raft raft;
+    private final Consumer<Input> step;
+    private final SnapshotWorker worker;
+    private final Applier<?> applier;
+    private final Checkpointer checkpointer;
+    private final DurableMachineAdapter<?> machine;
+    private final SnapshotSaver saver;
+    private final LostFollowers lostFollowers;
+    private final SnapshotTransfers transfers;
+
+    /** Serves a machine that has not moved its state to disk yet. */
+    private final FullSnapshotStrategy whileInMemory;
+
+    private Phase phase = new Running();
+    private boolean capturingCheckpoint;
+    private long checkpointNotBeforeNanos;
+
+    CheckpointStrategy(
+            SnapshotContext context,
+            Checkpointer checkpointer,
+            FullSnapshotStrategy whileInMemory,
+            long now) {
+        this.raft = context.raft();
+        this.step = context.step();
+        this.worker = context.worker();
+        this.applier = context.applier();
+        this.checkpointer = checkpointer;
+        this.machine = checkpointer.adapter();
+        this.saver = whileInMemory.saver();
+        this.lostFollowers = whileInMemory.lostFollowers();
+        this.transfers = new SnapshotTransfers(context, checkpointer, now);
+        this.whileInMemory = whileInMemory;
+        this.checkpointNotBeforeNanos = now;
+    }
+
+    @Override
+    public void planRebase(boolean forced) {
+        Snapshot rebase = LogRebase.plan(machine.stored(), raft, forced);
+        if (rebase != null) {
+            phase = new Rebasing(rebase);
+            LOG.log(
+                    Level.WARNING,
+                    "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
+                            .formatted(machine.stored().index(), rebase.lastIncludedIndex()));
+        }
+    }
+
+    @Override
+    public boolean isRebasing() {
+        return phase instanceof Rebasing;
+    }
+
+    @Override
+    public boolean writesCheckpoints() {
+        return machine.isDurable();
+    }
+
+    @Override
+    public void tick(long now) {
+        if (phase instanceof Rebasing(Snapshot at)) {
+            if (claimCheckpoint(now)) {
+                applier.rebase(
+                        checkpointer, new Position(at.lastIncludedIndex(), at.lastIncludedTerm()));
+            }
+        } else if (machine.isDurable()) {
+            transfers.tick(now);
+            boolean followerWaits = transfers.isCapturing() || !lostFollowers.isEmpty();
+            if (followerWaits && raft.status().role() == Standing.LEADER) {
+                commitStoredEntries();
+            }
+            saver.writeIfDurable();
+            requestCheckpointIfNeeded(now);
+        } else {
+            whileInMemory.tick(now);
+        }
+    }
+
+    /**
+     * Ends a leader's replay without a quorum, because the follower that would complete one may be
+     * waiting for the export. The machine stores only committed entries. A follower must not rely
+     * on that, as its term may be older than the one that committed them.
+     */
+    private void commitStoredEntries() {
+        Position stored = machine.stored();
+        long index = stored.index();
+        if (index > raft.status().commitIndex() && index <= raft.status().lastLogIndex()) {
+            Snapshot proof = new Snapshot(index, stored.term(), raft.members(index));
+            step.accept(new Input.SnapshotReceived(proof));
+        }
+    }
+
+    /** Replaces a full snapshot file, and makes the core offer a snapshot in place of entries. */
+    private void requestCheckpointIfNeeded(long now) {
+        Status status = raft.status();
+        if (status.snapshotIndex() > 0) {
+            lostFollowers.offerSnapshot();
+        }
+        long full = worker.newestFullIndex();
+        boolean needed = !lostFollowers.isEmpty() || (full > 0 && full <= status.lastApplied());
+        if (needed && claimCheckpoint(now)) {
+            applier.requestSnapshot();
+        }
+    }
+
+    private boolean claimCheckpoint(long now) {
+        if (capturingCheckpoint || saver.isWriting() || now - checkpointNotBeforeNanos < 0) {
+            return false;
+        }
+        capturingCheckpoint = true;
+        checkpointNotBeforeNanos = now + SnapshotSaver.RETRY_NANOS;
+        return true;
+    }
+
+    @Override
+    public void onDurableEvent(DriverInbox.DurableEvent event, long now) {
+        switch (event) {
+            case DriverInbox.CheckpointCaptured(long index, Image image) -> {
+                saver.requests().onCaptured();
+                capturingCheckpoint = false;
+                switch (phase) {
+                    case Rebasing(Snapshot checkpoint) -> saver.write(checkpoint, image, true);
+                    case Running() -> saver.defer(index, image, true, now);
+                }
+            }
+            case DriverInbox.ExportCaptured captured -> transfers.onCaptured(captured, now);
+            case DriverInbox.ExportReady ready -> transfers.onReady(ready, now);
+            case DriverInbox.ExportFailed failed -> transfers.onFailed(failed, now);
+        }
+    }
+
+    @Override
+    public void onWritten(long index) {
+        machine.onCheckpointWritten(index);
+        if (phase instanceof Rebasing(Snapshot checkpoint)) {
+            step.accept(new Input.SnapshotReceived(checkpoint));
+            phase = new Running();
+        }
+    }
+
+    @Override
+    public Message.@Nullable InstallSnapshot toOffer(
+            ServerId to, Message.InstallSnapshot offer, long now) {
+        if (!machine.isDurable()) {
+            return offer;
+        }
+        Snapshot export =
+                offer.term() == raft.status().currentTerm() ? transfers.offer(to, now) : null;
+        return export == null ? null : new Message.InstallSnapshot(offer.term(), export);
+    }
+
+    @Override
+    public SnapshotResponse offerForRepair(ServerId peer, long minIndex, long now) {
+        return machine.isDurable()
+                ? new SnapshotResponse(transfers.offerForRepair(peer, minIndex, now), true)
+                : whileInMemory.offerForRepair(peer, minIndex, now);
+    }
+
+    @Override
+    public void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {
+        transfers.onChunkRequest(from, request, now);
+    }
+
+    @Override
+    public void onExportFailed(DriverInbox.SnapshotFailed failed, long now) {
+        if (failed.step() == Step.CAPTURE_EXPORT) {
+            transfers.onCaptureFailed(now);
+        } else {
+            transfers.onReadFailed(failed.index(), now);
+        }
+    }
+
+    @Override
+    public long limitCompaction(long upTo) {
+        return transfers.limitCompaction(upTo, raft.status());
+    }
+
+    @Override
+    public boolean shouldHandOver(long now) {
+        return transfers.keepsFailing(now);
+    }
+}

@@ -1,0 +1,43 @@
+package io.jangada.node.internal.snapshot;
+
+import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+/** For a state machine in memory: the snapshot that compacts the log also serves the peers. */
+record FullSnapshotStrategy(Raft raft, SnapshotSaver saver, LostFollowers lostFollowers)
+        implements SnapshotStrategy {
+    /**
+     * Gets the lost followers a full snapshot. The snapshot policy alone takes none in an idle
+     * cluster. An existing snapshot is tried first, and a follower rejects it if it is too old.
+     */
+    @Override
+    public void tick(long now) {
+        if (lostFollowers.isEmpty() || saver.isNewestCorrupt()) {
+            return;
+        }
+        Status status = raft.status();
+        boolean neverOffered = status.snapshotIndex() > 0 && status.firstLogIndex() == 1;
+        if (status.role() != Standing.LEADER) {
+            lostFollowers.clear();
+        } else if (neverOffered) {
+            lostFollowers.offerSnapshot();
+        } else if (status.lastApplied() > status.snapshotIndex()) {
+            saver.requestSnapshotForRepair(now);
+        }
+    }
+
+    @Override
+    public SnapshotResponse offerForRepair(ServerId peer, long minIndex, long now) {
+        long index = raft.status().snapshotIndex();
+        if (index >= Math.max(1, minIndex) && !saver.isNewestCorrupt()) {
+            return new SnapshotResponse(
+                    new Snapshot(index, raft.term(index), raft.members(index)), false);
+        }
+        saver.requestSnapshotForRepair(now);
+        return new SnapshotResponse(null, true);
+    }
+}

@@ -1,0 +1,167 @@
+package io.jangada.node.internal.snapshot;
+
+import io.jangada.node.Config;
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.CommitDispatcher;
+import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.storage.Journal;
+import io.jangada.raft.Input;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Replaces this member's state with a snapshot: its own at the start, or a peer's when the log is
+ * behind or the state is lost. Owned by the driver.
+ */
+public final class SnapshotInstaller {
+    private enum State {
+        /** The state machine has, or is restoring, the content of the core's snapshot. */
+        PRESENT,
+        /** The core is taking the position of a lost snapshot, so its restore has no content. */
+        ADOPTING_LOST,
+        /** The core has the position of a snapshot whose content is lost. */
+        LOST
+    }
+
+    private final Config config;
+    private final Raft raft;
+    private final Consumer<Input> step;
+    private final Journal journal;
+    private final SnapshotWorker worker;
+    private final Applier<?> applier;
+    private final CommitDispatcher<?> commitDispatcher;
+    private final LogRetention retention;
+    private final SnapshotSaver saver;
+
+    private State state = State.PRESENT;
+
+    /** The index of a downloaded snapshot that the core does not know of yet, or 0. */
+    private long unregisteredIndex;
+
+    private volatile long neededIndex;
+
+    SnapshotInstaller(
+            SnapshotContext context,
+            CommitDispatcher<?> commitDispatcher,
+            LogRetention retention,
+            SnapshotSaver saver) {
+        this.config = context.config();
+        this.raft = context.raft();
+        this.step = context.step();
+        this.journal = context.journal();
+        this.worker = context.worker();
+        this.applier = context.applier();
+        this.commitDispatcher = commitDispatcher;
+        this.retention = retention;
+        this.saver = saver;
+    }
+
+    /**
+     * Restores the snapshot at startup. If it was lost, the commit index is lower and nothing is
+     * restored.
+     */
+    public void start(Snapshot snapshot, long commitIndex) {
+        if (commitIndex > 0 && commitIndex == snapshot.lastIncludedIndex()) {
+            load(snapshot);
+        }
+    }
+
+    /** Gives the core the position of the lost snapshot, and restores nothing. */
+    public void continueWithoutState(Snapshot lost) {
+        State before = state;
+        state = State.ADOPTING_LOST;
+        step.accept(new Input.SnapshotReceived(lost));
+        if (state == State.ADOPTING_LOST) {
+            state = before; // The core had nothing to restore.
+        }
+    }
+
+    public boolean isStateLost() {
+        return state == State.LOST;
+    }
+
+    /** Sets the damaged entry that a peer's snapshot has to replace; 0 for none. */
+    public void needSnapshotFor(long index) {
+        if (!isStateLost() && index != neededIndex) {
+            neededIndex = index;
+        }
+    }
+
+    /** The index that a peer's snapshot has to include, or 0 if none is needed. Any thread. */
+    public long neededIndex() {
+        return neededIndex;
+    }
+
+    public void fetch(Output.FetchSnapshot output) {
+        List<ServerId> others = new ArrayList<>(output.snapshot().members().all());
+        others.remove(config.self());
+        worker.download(output.from(), output.snapshot(), others);
+    }
+
+    /**
+     * Called when a download is complete. Even if the core does not restore this snapshot, it is
+     * registered as the newest one once its entries are committed, because the older snapshot files
+     * are soon deleted.
+     */
+    public void onDownloaded(Snapshot snapshot) {
+        step.accept(new Input.SnapshotReceived(snapshot));
+        long index = snapshot.lastIncludedIndex();
+        if (neededIndex > 0
+                && index >= neededIndex
+                && index <= raft.status().commitIndex()
+                && (isStateLost() || index > commitDispatcher.dispatchedIndex())) {
+            restoreState(snapshot); // The log has these entries, so the core restores nothing.
+        }
+        unregisteredIndex = snapshot.lastIncludedIndex();
+        registerDownloaded(raft.status());
+    }
+
+    void registerDownloaded(Status status) {
+        if (unregisteredIndex > 0 && unregisteredIndex <= status.commitIndex()) {
+            if (unregisteredIndex > status.snapshotIndex()
+                    && unregisteredIndex >= status.firstLogIndex() - 1) {
+                saver.onSuperseded();
+                step.accept(new Input.SnapshotTaken(unregisteredIndex));
+            }
+            unregisteredIndex = 0;
+        }
+    }
+
+    public void restore(Output.Restore output) {
+        Snapshot snapshot = output.snapshot();
+        if (state == State.ADOPTING_LOST) {
+            state = State.LOST;
+            neededIndex = snapshot.lastIncludedIndex();
+            commitDispatcher.awaitRestore(snapshot.lastIncludedIndex());
+            return;
+        }
+        long write = output.write();
+        if (write > 0) {
+            journal.reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+        }
+        restoreState(snapshot);
+    }
+
+    private void restoreState(Snapshot snapshot) {
+        saver.onSuperseded();
+        state = State.PRESENT;
+        neededIndex = 0;
+        commitDispatcher.onRestored(snapshot.lastIncludedIndex());
+        retention.onRestored(snapshot.lastIncludedIndex());
+        load(snapshot);
+    }
+
+    /** Restores the state machine from a snapshot on disk. */
+    private void load(Snapshot snapshot) {
+        SnapshotChunkQueue chunks = new SnapshotChunkQueue(snapshot, applier::wake, worker::wake);
+        applier.restore(chunks);
+        worker.restore(chunks);
+    }
+}

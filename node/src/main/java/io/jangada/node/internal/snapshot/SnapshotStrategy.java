@@ -1,0 +1,63 @@
+package io.jangada.node.internal.snapshot;
+
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What depends on the kind of state machine on the Raft thread, chosen once at the start. The
+ * defaults describe a member whose snapshot file holds its whole state.
+ */
+public sealed interface SnapshotStrategy permits FullSnapshotStrategy, CheckpointStrategy {
+    /** Works towards the snapshots that peers or a rebase wait for. */
+    void tick(long now);
+
+    /**
+     * Responds to a peer that needs a snapshot that includes the applied index {@code minIndex}.
+     */
+    SnapshotResponse offerForRepair(ServerId peer, long minIndex, long now);
+
+    /** Returns the offer to send in place of the core's, or null to send none yet. */
+    default Message.@Nullable InstallSnapshot toOffer(
+            ServerId to, Message.InstallSnapshot offer, long now) {
+        return offer;
+    }
+
+    /** Whether the member's snapshot files leave out the state machine. */
+    default boolean writesCheckpoints() {
+        return false;
+    }
+
+    /** Lowers a compaction index so that the log keeps what running transfers need. */
+    default long limitCompaction(long upTo) {
+        return upTo;
+    }
+
+    /** Whether a follower cannot catch up from this member, so that another should lead. */
+    default boolean shouldHandOver(long now) {
+        return false;
+    }
+
+    /**
+     * Decides at startup whether a checkpoint has to replace the log; see {@link LogRebase}. Throws
+     * if the state machine does not belong to this log.
+     */
+    default void planRebase(boolean forced) {}
+
+    /** Whether the log is about to be replaced, so that nothing may be appended to it. */
+    default boolean isRebasing() {
+        return false;
+    }
+
+    /** Called when this member's own snapshot at {@code index} is durable. */
+    default void onWritten(long index) {}
+
+    default void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {}
+
+    default void onDurableEvent(DriverInbox.DurableEvent event, long now) {}
+
+    default void onExportFailed(DriverInbox.SnapshotFailed failed, long now) {}
+}

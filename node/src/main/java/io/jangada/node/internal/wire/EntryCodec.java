@@ -1,0 +1,177 @@
+package io.jangada.node.internal.wire;
+
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Maps an {@link EntryContent} to the payload in the log, and back. Every payload of the kind
+ * COMMAND starts with three big-endian longs, which tell the cases apart:
+ *
+ * <pre>
+ * command          member  boot     sequence           command
+ * session command  member  boot     sequence + 2^62    {@link SessionCommand}
+ * fragment         member  boot     either, negated    command's size (4), offset (4), part
+ * node command     0       version  type               body
+ * </pre>
+ */
+public final class EntryCodec {
+    /** No member has this id, so release 0.4.0 stops before its state machine sees the entry. */
+    private static final long NO_MEMBER = 0;
+
+    private static final long IN_SESSION = 1L << 62;
+    private static final int RAISE_VERSION = 1;
+    private static final int EXPIRE_SESSIONS = 2;
+
+    private EntryCodec() {}
+
+    /** Returns the payload of a whole proposal, with a copy of {@code command}. */
+    public static Payload encode(ProposalId id, Bytes command) {
+        ByteBuffer to = start(id.member().value(), id.boot(), sequenceOf(id), command.size());
+        command.writeTo(to);
+        return finish(to);
+    }
+
+    public static Payload encode(Fragment fragment) {
+        ProposalId id = fragment.id();
+        int bodyBytes = 2 * Integer.BYTES + fragment.part().size();
+        ByteBuffer to = start(id.member().value(), id.boot(), -sequenceOf(id), bodyBytes);
+        fragment.part().writeTo(to.putInt(fragment.commandBytes()).putInt(fragment.offset()));
+        return finish(to);
+    }
+
+    public static Payload encode(NodeCommand.RaiseVersion raise) {
+        int bodyBytes = Integer.BYTES + Long.BYTES * raise.members().size();
+        ByteBuffer to = start(NO_MEMBER, raise.clusterVersion(), RAISE_VERSION, bodyBytes);
+        to.putInt(raise.members().size());
+        raise.members().forEach(member -> to.putLong(member.value()));
+        return finish(to);
+    }
+
+    public static Payload encode(NodeCommand.ExpireSessions expiry) {
+        int bodyBytes = Long.BYTES * expiry.lastUsedIndexes().size();
+        ByteBuffer to = start(NO_MEMBER, expiry.clusterVersion(), EXPIRE_SESSIONS, bodyBytes);
+        expiry.lastUsedIndexes().forEach(to::putLong);
+        return finish(to);
+    }
+
+    /**
+     * Returns an entry without effect that a follower may forward. Sequence numbers start at 1, so
+     * every member drops it as a duplicate.
+     */
+    public static Payload emptyEntry(ServerId member, long boot) {
+        return encode(new ProposalId(member, boot, 0), Bytes.EMPTY);
+    }
+
+    private static long sequenceOf(ProposalId id) {
+        return id.session() ? id.sequence() | IN_SESSION : id.sequence();
+    }
+
+    private static ByteBuffer start(long first, long second, long third, int bodyBytes) {
+        return ByteBuffer.allocate(ProposalId.BYTES + bodyBytes)
+                .putLong(first)
+                .putLong(second)
+                .putLong(third);
+    }
+
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer is one that start() has allocated.
+    private static Payload finish(ByteBuffer written) {
+        return new Payload(Payload.Kind.COMMAND, Bytes.owned(written.array()));
+    }
+
+    /** Whether a follower may forward the payload: a proposal or a fragment, with a whole id. */
+    public static boolean isForwardable(Payload payload) {
+        return payload.kind() == Payload.Kind.COMMAND
+                && payload.size() >= ProposalId.BYTES
+                && payload.bytes().buffer().getLong() != NO_MEMBER;
+    }
+
+    /** Decodes a payload from the log. The result shares its bytes. */
+    public static EntryContent decode(Payload payload) {
+        return switch (payload.kind()) {
+            case NO_OP -> new EntryContent.NoOp();
+            case CONFIGURATION -> new EntryContent.Configuration(Payload.members(payload.bytes()));
+            case COMMAND -> decodeCommand(payload.bytes());
+        };
+    }
+
+    /** Decodes a whole command, such as one that was joined from its fragments. */
+    public static EntryContent.Proposed decode(ProposalId id, Bytes command) {
+        return id.session()
+                ? new EntryContent.InSession(id, SessionCommand.decode(command))
+                : new EntryContent.Command(id, command);
+    }
+
+    private static EntryContent decodeCommand(Bytes bytes) {
+        ByteBuffer from = bytes.buffer();
+        long member = from.getLong();
+        if (member == NO_MEMBER) {
+            return decodeNodeCommand(from);
+        }
+        long boot = from.getLong();
+        long marked = from.getLong();
+        long sequence = marked < 0 ? -marked : marked;
+        ProposalId id =
+                new ProposalId(
+                        new ServerId(member), boot, sequence & ~IN_SESSION, sequence >= IN_SESSION);
+        if (marked >= 0) {
+            return decode(id, bytes.slice(ProposalId.BYTES, bytes.size()));
+        }
+        if (bytes.size() <= Fragment.HEADER_BYTES || id.sequence() <= 0) {
+            return new EntryContent.MalformedFragment();
+        }
+        int commandBytes = from.getInt();
+        int offset = from.getInt();
+        return offset >= 0 && (long) offset + from.remaining() <= commandBytes
+                ? new Fragment(
+                        id, commandBytes, offset, bytes.slice(Fragment.HEADER_BYTES, bytes.size()))
+                : new EntryContent.MalformedFragment();
+    }
+
+    private static NodeCommand decodeNodeCommand(ByteBuffer from) {
+        int version = Math.toIntExact(from.getLong());
+        int type = Math.toIntExact(from.getLong());
+        return switch (type) {
+            case RAISE_VERSION -> decodeRaise(version, from);
+            case EXPIRE_SESSIONS ->
+                    from.remaining() % Long.BYTES == 0
+                            ? new NodeCommand.ExpireSessions(version, readLongs(from))
+                            : malformed(version, "expires sessions", from.remaining());
+            default ->
+                    new NodeCommand.Unreadable(
+                            version, "the node command has the unknown type " + type);
+        };
+    }
+
+    private static NodeCommand decodeRaise(int version, ByteBuffer from) {
+        int bodyBytes = from.remaining();
+        int count = bodyBytes % Long.BYTES == Integer.BYTES ? from.getInt() : -1;
+        List<Long> ids = readLongs(from);
+        if (count < 0 || count > ids.size() || ids.contains(NO_MEMBER)) {
+            return malformed(version, "raises the cluster version", bodyBytes);
+        }
+        SortedSet<ServerId> members = new TreeSet<>();
+        ids.subList(0, count).forEach(id -> members.add(new ServerId(id)));
+        return new NodeCommand.RaiseVersion(version, members);
+    }
+
+    private static List<Long> readLongs(ByteBuffer from) {
+        List<Long> values = new ArrayList<>();
+        while (from.remaining() >= Long.BYTES) {
+            values.add(from.getLong());
+        }
+        return values;
+    }
+
+    private static NodeCommand malformed(int version, String purpose, int bodyBytes) {
+        return new NodeCommand.Unreadable(
+                version,
+                "the command that " + purpose + " is malformed: it has " + bodyBytes + " bytes");
+    }
+}
