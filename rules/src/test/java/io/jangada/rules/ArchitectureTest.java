@@ -221,6 +221,10 @@ final class ArchitectureTest {
         ArchitectureRules.onlyUsedThrough(
                         "io.jangada.database.internal.legacy", Set.of("DurableDatabase"))
                 .check(all);
+        ArchitectureRules.onlyUsedThrough(
+                        "io.jangada.server.legacy",
+                        Set.of("StoreSelector", "StoreDirectory", "MemberHeap"))
+                .check(all);
     }
 
     @Test

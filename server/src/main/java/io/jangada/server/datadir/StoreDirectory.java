@@ -11,6 +11,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.legacy.ConversionLog;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.memory.MemoryBudget;
 

@@ -5,6 +5,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.legacy.LegacyHeap;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.memory.HeapSizing;
 import io.jangada.server.memory.JvmRestart;
@@ -31,13 +32,6 @@ public final class MemberHeap {
     private static final System.Logger LOG = System.getLogger(MemberHeap.class.getName());
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    private static final long SHRINK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final int BACKOFF_DOUBLINGS_MAX = 5;
-
-    /** The share of the budget's heap at which a store in memory gets the larger heap. */
-    private static final double STORE_SHARE_MAX = 0.3;
 
     /** Set while the process has the budget's heap, and may turn out to need the larger one. */
     private static volatile @Nullable MemberHeap growable;
@@ -72,7 +66,7 @@ public final class MemberHeap {
 
     private HeapSource fit(boolean canRestart) {
         long share = MemoryBudget.heapShare(budgetBytes);
-        long needed = startsInMemory() ? HeapSizing.inMemoryStoreHeapBytes(budgetBytes) : share;
+        long needed = startsInMemory() ? LegacyHeap.bytes(budgetBytes) : share;
         if (needed != HeapSizing.derivedHeapBytes()) {
             String obstacle = canRestart ? restart(needed) : "its settings come from a pipe";
             warnings.add(describeFailure(needed, obstacle));
@@ -97,7 +91,7 @@ public final class MemberHeap {
             return false;
         }
         return !StoreDirectory.hasSetAside(data)
-                || HeapSizing.derivedHeapBytes() == HeapSizing.inMemoryStoreHeapBytes(budgetBytes);
+                || HeapSizing.derivedHeapBytes() == LegacyHeap.bytes(budgetBytes);
     }
 
     private void install(HeapSource source) {
@@ -131,7 +125,7 @@ public final class MemberHeap {
     static long inMemoryStoreHeapBytes() {
         MemoryBudget budget = MemoryBudget.current();
         return budget.heapSource() == HeapSource.BUDGET
-                ? HeapSizing.inMemoryStoreHeapBytes(budget.totalBytes())
+                ? LegacyHeap.bytes(budget.totalBytes())
                 : budget.heapBytes();
     }
 
@@ -142,18 +136,20 @@ public final class MemberHeap {
         isStopping = supervisor::isClosed;
         Thread.Builder thread = Thread.ofPlatform().daemon().name("jangada-heap");
         if (MemoryBudget.current().heapSource() == HeapSource.IN_MEMORY_STORE) {
-            thread.start(() -> shrinkAfterConversion(supervisor));
+            thread.start(() ->
+                    LegacyHeap.shrinkAfterConversion(
+                            budgetBytes, () -> store(supervisor), supervisor::isClosed));
         } else if (growable != null) {
             thread.start(() -> growIfVersionIsHeld(supervisor));
         }
     }
 
-    private static boolean isOnDisk(MemberSupervisor supervisor) {
-        return supervisor.member().replica().store().isOnDisk();
+    private static Store store(MemberSupervisor supervisor) {
+        return supervisor.member().replica().store();
     }
 
     private static void growIfVersionIsHeld(MemberSupervisor supervisor) {
-        while (growable != null && !supervisor.isClosed() && !isOnDisk(supervisor)) {
+        while (growable != null && !supervisor.isClosed() && !store(supervisor).isOnDisk()) {
             MemberServer member = supervisor.member();
             if (member.replica().clusterVersion() == ClusterVersion.INITIAL
                     && member.isVersionHeld()) {
@@ -168,9 +164,7 @@ public final class MemberHeap {
      * is still starting, and could fill the heap before any other thread has looked.
      */
     static void growIfStoreIsLarge(Store store) {
-        if (growable != null
-                && !store.isOnDisk()
-                && store.bytes() > STORE_SHARE_MAX * MemoryBudget.current().heapBytes()) {
+        if (growable != null && LegacyHeap.isNeededBy(store, MemoryBudget.current().heapBytes())) {
             grow("the store has grown to " + store.bytes() + " bytes and is not on disk yet");
         }
     }
@@ -194,27 +188,6 @@ public final class MemberHeap {
             Logging.flush();
             LOG.log(Level.WARNING, describeFailure(larger, heap.restart(larger)));
             heap.install(HeapSource.OPTIONS);
-        }
-    }
-
-    /** G1 returns memory only at the end of a marking cycle, and grows again under load. */
-    private void shrinkAfterConversion(MemberSupervisor supervisor) {
-        long share = MemoryBudget.heapShare(budgetBytes);
-        while (!isOnDisk(supervisor) && !supervisor.isClosed()) {
-            LockSupport.parkNanos(SHRINK_INTERVAL_NANOS);
-        }
-        HeapSizing.keepHeapTight();
-        long fruitless = 0;
-        while (!supervisor.isClosed()) {
-            long before = Runtime.getRuntime().totalMemory();
-            long waitNanos = SHRINK_INTERVAL_NANOS;
-            if (before > share + share / 4) {
-                System.gc();
-                // What is left is in use, for example by a backup of the old store.
-                fruitless = Runtime.getRuntime().totalMemory() < before ? 0 : fruitless + 1;
-                waitNanos <<= Math.min(fruitless, BACKOFF_DOUBLINGS_MAX);
-            }
-            LockSupport.parkNanos(waitNanos);
         }
     }
 }

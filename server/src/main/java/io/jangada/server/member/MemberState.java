@@ -18,10 +18,12 @@ import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.ServerCounters;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
+import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.memory.MemoryAccount;
 
@@ -32,6 +34,7 @@ import java.util.function.BiPredicate;
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
 record MemberState(
         StoreDirectory store,
+        StoreSelector active,
         MemoryAccount memory,
         MemberAttributes attributes,
         ServerStateMachine machine,
@@ -69,6 +72,8 @@ record MemberState(
             Clock clock) {
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
+        StoreSelector active =
+                new StoreSelector(database::store, MemberHeap::inMemoryStoreHeapBytes);
         WatchDispatcher watches =
                 new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
         AuthTokens tokens =
@@ -76,13 +81,7 @@ record MemberState(
         ServerCounters counters = new ServerCounters();
         Manifest snapshot = storage.snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());
-        ClusterQuota quota =
-                new ClusterQuota(
-                        self,
-                        config.quotaBytes(),
-                        attributes,
-                        database::store,
-                        MemberHeap::inMemoryStoreHeapBytes);
+        ClusterQuota quota = new ClusterQuota(self, config.quotaBytes(), attributes, active);
         StoreEventLog events =
                 new StoreEventLog(
                         database::store,
@@ -100,13 +99,16 @@ record MemberState(
         ServerStateMachine machine =
                 new ServerStateMachine(
                         database,
+                        active,
+                        new WriteBudgets(ResultSizeLimits.oneResponseBytesMax(memory.totalBytes())),
                         attributes,
                         tokens,
                         counters,
                         checker,
                         checkerWork::fire,
                         () -> {
-                            MemberHeap.growIfStoreIsLarge(database.store());
+                            // This also makes the selector let go of a replaced store.
+                            MemberHeap.growIfStoreIsLarge(active.get().store());
                             watches.onBatchApplied();
                             applied.fire();
                         },
@@ -119,6 +121,7 @@ record MemberState(
 
         return new MemberState(
                 store,
+                active,
                 memory,
                 attributes,
                 machine,
@@ -146,7 +149,7 @@ record MemberState(
         events.readTermFrom(() -> node.status().currentTerm());
         return new Replica(
                 node,
-                store.database()::store,
+                active,
                 memberView,
                 command -> Commands.encode(command, quota.effectiveBytes()),
                 new Replica.ReplicaSettings(

@@ -1,15 +1,11 @@
 package io.jangada.server.memory;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 
 import java.lang.management.ManagementFactory;
 import java.util.List;
 
-/**
- * What the launcher has told this JVM about its memory, and the heap of a member whose store is not
- * on disk yet.
- */
+/** What the launcher has told this JVM about its memory. */
 public final class HeapSizing {
     /** Repeats an {@code -Xmx} that was derived from a budget, and that the member may change. */
     static final String HEAP_PROPERTY = "jangada.heapBytes";
@@ -45,28 +41,6 @@ public final class HeapSizing {
     /** Returns the container's limit, or else the host's memory. */
     public static long availableBytes() {
         return limitBytes() > 0 ? limitBytes() : Host.MEMORY_BYTES;
-    }
-
-    /** Returns the heap for a store in memory on this host, which is at least the budget's. */
-    public static long inMemoryStoreHeapBytes(long budgetBytes) {
-        return inMemoryStoreHeapBytes(budgetBytes, availableBytes(), limitBytes() > 0);
-    }
-
-    /** At least the quarter of the memory that release 0.4.0 has, so its store fits. */
-    static long inMemoryStoreHeapBytes(long budgetBytes, long availableBytes, boolean isLimit) {
-        long mib = availableBytes / MIB;
-        long underLimit = mib < 512 ? mib / 3 : (mib - 256) * 2 / 3;
-        long heapMib = isLimit ? underLimit : Math.ceilDiv(availableBytes, 4 * MIB);
-        return Math.max(heapMib * MIB, MemoryBudget.heapShare(budgetBytes));
-    }
-
-    /** Makes the collector return free heap beyond a third, instead of beyond 70%. */
-    public static void keepHeapTight() {
-        HotSpotDiagnosticMXBean jvm =
-                ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        // The minimum first, because the JVM refuses a maximum below it.
-        jvm.setVMOption("MinHeapFreeRatio", "10");
-        jvm.setVMOption("MaxHeapFreeRatio", "33");
     }
 
     /** A holder, because an ordinary restart should not wait for the management classes. */

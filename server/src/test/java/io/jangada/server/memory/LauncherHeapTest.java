@@ -2,6 +2,8 @@ package io.jangada.server.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.legacy.LegacyHeap;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,7 +28,7 @@ final class LauncherHeapTest {
         long limit = limitMib << 20;
         assertThat(options("server", limitMib))
                 .containsAll(HeapSizing.options(limit, MemoryBudget.heapShare(limit)));
-        long tool = HeapSizing.inMemoryStoreHeapBytes(MemoryBudget.BYTES_MIN, limit, true);
+        long tool = LegacyHeap.bytes(MemoryBudget.BYTES_MIN, limit, true);
         assertThat(options("verify", limitMib)).contains("-Xmx" + (tool >> 20) + "m");
     }
 

@@ -77,17 +77,6 @@ final class MemoryBudgetTest {
     }
 
     @Test
-    void storeInMemoryHasAtLeastAQuarterOfTheMemoryAndTheHeapOfTheBudget() {
-        assertThat(HeapSizing.inMemoryStoreHeapBytes(512 * MIB, 24 * GIB, false))
-                .isEqualTo(6 * GIB);
-        assertThat(HeapSizing.inMemoryStoreHeapBytes(GIB, GIB, true)).isEqualTo(512 * MIB);
-        for (long limit = 256 * MIB; limit < 4 * GIB; limit += 32 * MIB) {
-            assertThat(HeapSizing.inMemoryStoreHeapBytes(limit, limit, true))
-                    .isGreaterThanOrEqualTo(Math.max(limit / 4, MemoryBudget.heapShare(limit)));
-        }
-    }
-
-    @Test
     void restartReplacesOnlyTheLaunchersHeap() throws IOException {
         List<String> command =
                 List.of(

@@ -16,16 +16,18 @@ import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * One range or read-only transaction, from the store to its response. Single keys are read on the
@@ -82,13 +84,10 @@ final class KvRead {
     }
 
     private void read(boolean mayBlock) {
-        Store store = responder.executor.replica().store();
-        boolean onDisk = store.isOnDisk();
-        long referencedMax = ResultSizeLimits.referencedBytesMax(MemoryBudget.current());
-        ResultBudget budget =
-                onDisk
-                        ? ResultSizeLimits.onDisk(Long.MAX_VALUE).limitSortedKeys(sortedKeysMax)
-                        : new ResultBudget(referencedMax, Long.MAX_VALUE, Long.MAX_VALUE);
+        ActiveStore active = responder.executor.replica().activeStore();
+        Store store = active.store();
+        StoreStrategy strategy = active.strategy();
+        ResultBudget budget = strategy.readBudget(sortedKeysMax);
         if (sortsInPasses) {
             budget.sortInPasses();
         }
@@ -100,15 +99,16 @@ final class KvRead {
             case Refusal refusal -> throw EtcdError.of(refusal).exception();
             case Result.Answer incomplete when budget.isExceeded() -> {
                 StoredPairs.release(incomplete);
-                if (!onDisk) {
-                    throw tooLarge(referencedMax + " bytes");
+                OptionalLong bytesMax = strategy.readBytesMax();
+                if (bytesMax.isPresent()) {
+                    throw tooLarge(bytesMax.getAsLong() + " bytes");
                 }
                 if (!budget.isSortLimitExceeded()) {
                     throw KvResponder.messageTooLarge();
                 }
                 allowLargerSort();
             }
-            case Result.Answer result -> respond(result, onDisk);
+            case Result.Answer result -> respond(result, strategy);
         }
     }
 
@@ -155,7 +155,7 @@ final class KvRead {
         return bytes / ResultSizeLimits.SORT_BYTES_PER_KEY;
     }
 
-    private void respond(Result.Answer result, boolean onDisk) {
+    private void respond(Result.Answer result, StoreStrategy strategy) {
         if (KvResponder.isWhole(result)) {
             if (reservation.reserveOrReadAgain(responder.wholeBytes(result))) {
                 responder.executor.replica().counters().recordResult(result);
@@ -163,7 +163,7 @@ final class KvRead {
             }
             return;
         }
-        KvResponder.Streamed response = responder.prepareStreamed(result, onDisk);
+        KvResponder.Streamed response = responder.prepareStreamed(result, strategy);
         if (reservation.reserveOrReadAgain(response.bytes())) {
             responder.executor.replica().counters().recordResult(result);
             responder.sendStreamed(response.message());

@@ -15,10 +15,7 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
-import io.jangada.server.memory.HeapCost;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
@@ -70,50 +67,29 @@ final class KvResponder<T extends Message> {
      *
      * @throws StatusRuntimeException if the response is too large for a protobuf message
      */
-    Streamed prepareStreamed(Result.Answer result, boolean onDisk) {
+    Streamed prepareStreamed(Result.Answer result, StoreStrategy strategy) {
         Runnable release = () -> StoredPairs.release(result);
         try {
             MessageLayout layout = ResultLayout.of(executor.header(result.revision()), result);
             if (layout.bytes() > StreamedMessage.BYTES_MAX) {
                 throw messageTooLarge();
             }
-            // A store in memory has the element already.
-            long sharedBytes = onDisk ? 0 : HeapCost.ofArray(layout.elementBytesMax());
             StreamedMessage message =
                     new StreamedMessage(
                             layout, threadsFor(result), StoreReaders::statusOf, release);
-            if (onDisk) {
+            if (strategy.reloadsValues()) {
                 message.allowReloading(call.memory());
             }
             return new Streamed(
                     message,
-                    heldBytes(result, onDisk)
+                    strategy.heldBytes(result, executor.memory())
                             + ResultMemory.scanBytes(result)
                             + StreamedMessage.workingBytes(layout, call.isJson())
-                            - sharedBytes);
+                            - strategy.sharedBytes(layout));
         } catch (RuntimeException | OutOfMemoryError failure) {
             release.run();
             throw failure;
         }
-    }
-
-    /**
-     * Returns the memory to reserve for keeping {@code result}. The pairs of a store in memory stay
-     * on the heap even if they are compacted meanwhile. They count at a rate at which {@link
-     * ResultSizeLimits#referencedBytesMax} fills the memory for responses.
-     */
-    long heldBytes(Result result, boolean onDisk) {
-        long own = ResultMemory.heapBytes(result, onDisk);
-        if (onDisk) {
-            return own;
-        }
-        MemoryAccount account = executor.memory();
-        double rate =
-                (double) account.bytesMax(MemoryKind.RESPONSES)
-                        / ResultSizeLimits.referencedBytesMax(MemoryBudget.current());
-        return Math.min(
-                own + (long) (ResultBudget.bytesOf(result) * rate),
-                ResultSizeLimits.oneResponseBytesMax(account.totalBytes()));
     }
 
     /** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */

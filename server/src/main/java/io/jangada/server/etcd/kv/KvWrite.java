@@ -12,6 +12,8 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.state.ActiveStore;
+import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.memory.CallMemory;
 
@@ -32,7 +34,8 @@ final class KvWrite implements RequestExecutor.ResultHandler {
     /** What the request holds for copies that are garbage once the command is applied. */
     private final long spareBytes;
 
-    private boolean onDisk;
+    /** Of the store that built the result, once that is admitted. */
+    private StoreStrategy strategy;
 
     /** The result if it has found no room, and what its response takes once it is loaded. */
     private @Nullable UnloadedResult unloaded;
@@ -44,6 +47,7 @@ final class KvWrite implements RequestExecutor.ResultHandler {
         this.call = responder.call;
         this.memory = call.memory();
         this.spareBytes = memory.requestBytes() / 2;
+        this.strategy = responder.executor.replica().activeStore().strategy();
     }
 
     void propose(Command command) {
@@ -58,15 +62,16 @@ final class KvWrite implements RequestExecutor.ResultHandler {
         if (isShort(result)) {
             return result;
         }
-        Store store = responder.executor.replica().store();
-        onDisk = store.isOnDisk();
-        long bytes = responder.heldBytes(result, onDisk);
+        ActiveStore active = responder.executor.replica().activeStore();
+        Store store = active.store();
+        strategy = active.strategy();
+        long bytes = strategy.heldBytes(result, responder.executor.memory());
         if (isCovered(bytes)) {
             return result;
         }
         // A later compaction may have removed the values that the write has replaced.
         boolean reloadable =
-                onDisk
+                strategy.reloadsValues()
                         && KvResponder.isWhole(result)
                         && store.compactRevision() < result.revision();
         if (reloadable && !memory.response().tryResize(bytes)) {
@@ -154,7 +159,7 @@ final class KvWrite implements RequestExecutor.ResultHandler {
     private void stream(Result.Answer result) {
         KvResponder.Streamed response;
         try {
-            response = responder.prepareStreamed(result, onDisk);
+            response = responder.prepareStreamed(result, strategy);
         } catch (StatusRuntimeException tooLarge) {
             reportWithoutResponse(result);
             return;

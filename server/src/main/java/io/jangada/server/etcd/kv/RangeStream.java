@@ -18,6 +18,7 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
@@ -117,11 +118,11 @@ final class RangeStream {
     /** Reserves the chunk's memory on this thread, so that it is never held uncounted. */
     private void read() {
         Chunk chunk = readChunk();
-        boolean onDisk = executor.replica().store().isOnDisk();
+        StoreStrategy strategy = executor.replica().activeStore().strategy();
         Result pairs = new Result.RangeResult(revision, chunk.pairs, false, 0);
         MessageLayout layout = layout(chunk);
         long bytes =
-                ResultMemory.heapBytes(pairs, onDisk)
+                ResultMemory.heapBytes(pairs, strategy)
                         + StreamedMessage.workingBytes(layout, call.isJson());
         if (reservation.reserveOrReadAgain(bytes)) {
             call.eventLoop().execute(() -> send(chunk, layout));

@@ -7,6 +7,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
+import io.jangada.server.etcd.state.DiskStrategy;
 import io.jangada.server.etcd.state.ResultMemory;
 
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,8 @@ final class UnloadedResult implements AutoCloseable {
     }
 
     long heapBytes() {
-        return ResultMemory.heapBytes(outline, /* onDisk= */ true) + (long) PIN_BYTES * pins.size();
+        return ResultMemory.heapBytes(outline, DiskStrategy.INSTANCE)
+                + (long) PIN_BYTES * pins.size();
     }
 
     /** Returns null after {@link #close}, or if a value was compacted before it was pinned. */

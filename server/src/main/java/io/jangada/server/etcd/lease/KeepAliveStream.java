@@ -113,7 +113,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         Caller user = Objects.requireNonNullElse(caller, Caller.ANONYMOUS);
         if (!guard.isEnabled()) {
             renew(renewal);
-        } else if (store.isOnDisk()) { // The check reads keys of the lease.
+        } else if (executor.replica().activeStore().strategy().readsMayBlock()) {
+            // The check reads keys of the lease.
             executor.readers().executor().execute(() -> checkAndRenew(user, renewal));
         } else {
             checkAndRenew(user, renewal);

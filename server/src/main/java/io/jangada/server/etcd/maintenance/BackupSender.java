@@ -16,6 +16,7 @@ import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 import io.jangada.server.etcd.state.Version;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Streams backups to clients. Each backup reads a snapshot taken at its start, while writes
@@ -69,11 +71,10 @@ final class BackupSender {
             int backupsMax,
             Duration stallCheckInterval,
             int chunksPerIntervalMin,
-            BackupMemoryLimit memory,
-            BackupDiskLimit disk) {
+            Supplier<BackupPolicy> policy) {
         /** Two backups, each read at a MiB a minute or more. */
-        static BackupLimits standard(BackupMemoryLimit memory, BackupDiskLimit disk) {
-            return new BackupLimits(2, Duration.ofSeconds(60), 32, memory, disk);
+        static BackupLimits standard(Supplier<BackupPolicy> policy) {
+            return new BackupLimits(2, Duration.ofSeconds(60), 32, policy);
         }
     }
 
@@ -129,7 +130,7 @@ final class BackupSender {
         /** The snapshot while it is open. This and {@link #overLimit} hold on to the store. */
         private @Nullable ServerSnapshot snapshot;
 
-        private boolean onDisk;
+        private BackupPolicy policy = limits.policy.get();
         private BooleanSupplier overLimit = () -> false;
 
         /** What to send; null until the file is ready. The stall check reads it. */
@@ -179,8 +180,8 @@ final class BackupSender {
         }
 
         void onSnapshot(ImageOutcome taken) {
-            onDisk = limits.disk.store().get().isOnDisk();
-            overLimit = onDisk ? limits.disk.track() : limits.memory.track();
+            policy = limits.policy.get();
+            overLimit = policy.track();
             outcome = taken;
             wake();
         }
@@ -249,7 +250,7 @@ final class BackupSender {
                         summary =
                                 new BackupLog.Summary(
                                         backup.format(), index, taken.store().revision());
-                        stream = onDisk ? backup.streams().get() : spoolIfPossible(backup);
+                        stream = policy.spools() ? spoolIfPossible(backup) : backup.streams().get();
                     }
                 }
                 case ImageOutcome.Taken _, ImageOutcome.None _ ->
@@ -290,14 +291,8 @@ final class BackupSender {
                 log.aborted("the client cancelled the call");
             } else if (stalled) {
                 abort(EtcdError.SNAPSHOT_STUCK.exception(), "the client read too slowly");
-            } else if (onDisk && overLimit.getAsBoolean()) {
-                abort(
-                        EtcdError.SNAPSHOT_KEEPS_DISK.exception(),
-                        "it kept too much compacted history on disk");
-            } else if (!onDisk && overLimit.getAsBoolean()) {
-                abort(
-                        EtcdError.SNAPSHOT_OUT_OF_MEMORY.exception(),
-                        "it kept too much compacted history in memory");
+            } else if (overLimit.getAsBoolean()) {
+                abort(policy.error().exception(), policy.reason());
             }
             return ended;
         }

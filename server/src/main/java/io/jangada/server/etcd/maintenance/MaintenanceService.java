@@ -39,6 +39,7 @@ import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.Version;
@@ -67,11 +68,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         replica::snapshot,
                         BackupEncoder.of(replica),
                         new BackupSpool(settings.spoolDirectory()),
-                        BackupSender.BackupLimits.standard(
-                                BackupMemoryLimit.ofHeap(replica::store),
-                                BackupDiskLimit.standard(
-                                        replica::store,
-                                        settings.storeDirectory().toFile()::getUsableSpace)),
+                        BackupSender.BackupLimits.standard(() -> backupPolicy(settings)),
                         BackupLog.of(replica));
         this.backupFormat = settings.format();
         this.hasher = new StoreHasher(replica::snapshot);
@@ -305,5 +302,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                                 ? EtcdError.NO_DOWNGRADE
                                 : EtcdError.BAD_DOWNGRADE)
                         .exception());
+    }
+
+    private BackupPolicy backupPolicy(BackupSettings settings) {
+        return replica.activeStore()
+                .strategy()
+                .backupPolicy(replica::store, settings.storeDirectory().toFile()::getUsableSpace);
     }
 }

@@ -23,6 +23,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
 import io.jangada.server.admission.ProposalQueue;
+import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
@@ -222,7 +223,9 @@ public final class RequestExecutor {
         }
         boolean inSession = proposal.call().session() != null;
         proposal.submit(
-                caller, replica.encode(caller, command), StateDemand.of(command, store, inSession));
+                caller,
+                replica.encode(caller, command),
+                StateDemand.of(command, replica.activeStore(), inSession));
     }
 
     /** A check of permissions that gives its verdict on the call's event loop; null permits. */
@@ -233,11 +236,11 @@ public final class RequestExecutor {
     /** Using a lease needs permission for all its keys, which may have to be read from disk. */
     private void checkPermissions(
             Proposal proposal, Caller caller, Command command, Consumer<@Nullable Refusal> next) {
-        Store store = replica.store();
+        ActiveStore active = replica.activeStore();
         if (!guard.isEnabled()) {
             next.accept(null);
-        } else if (!store.isOnDisk() || !usesLease(command)) {
-            next.accept(guard.check(caller, command, store));
+        } else if (!active.strategy().readsMayBlock() || !usesLease(command)) {
+            next.accept(guard.check(caller, command, active.store()));
         } else {
             CallContext call = proposal.call();
             // Not skipped for a call that has ended: a lock's steps clean up after their call.

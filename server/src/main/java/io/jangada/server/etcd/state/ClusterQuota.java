@@ -1,13 +1,11 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.kv.Store;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,8 +26,7 @@ public final class ClusterQuota {
     private final ServerId self;
     private final long configuredBytes;
     private final MemberAttributes attributes;
-    private final Supplier<Store> store;
-    private final LongSupplier heapBytes;
+    private final Supplier<ActiveStore> active;
 
     private volatile Supplier<Members> members = () -> Members.NONE;
     private volatile Lowest lowest = new Lowest(Members.NONE, Map.of(), NONE, false);
@@ -43,19 +40,16 @@ public final class ClusterQuota {
 
     /**
      * @param configuredBytes this member's flag; positive
-     * @param heapBytes supplies the heap that a store in memory can have
      */
     public ClusterQuota(
             ServerId self,
             long configuredBytes,
             MemberAttributes attributes,
-            Supplier<Store> store,
-            LongSupplier heapBytes) {
+            Supplier<ActiveStore> active) {
         this.self = self;
         this.configuredBytes = configuredBytes;
         this.attributes = attributes;
-        this.store = store;
-        this.heapBytes = heapBytes;
+        this.active = active;
     }
 
     /** Connects the node, which can only be started after its state machine exists. */
@@ -85,15 +79,15 @@ public final class ClusterQuota {
 
     /** Returns this member's flag, capped by its heap while the store is in memory. */
     public long ownBytes() {
-        return store.get().isOnDisk()
-                ? configuredBytes
-                : Math.min(configuredBytes, capForHeap(heapBytes.getAsLong()));
+        return Math.min(configuredBytes, active.get().strategy().quotaBytesMax());
     }
 
     /** Returns what this member should publish now, given that the cluster is at version 2. */
     public long bytesToPublish() {
         long own = ownBytes();
-        return store.get().bytes() < own / QUICK_CONVERSION_DIVISOR ? configuredBytes : own;
+        return active.get().store().bytes() < own / QUICK_CONVERSION_DIVISOR
+                ? configuredBytes
+                : own;
     }
 
     /** Returns the quotas of the current members that have published one. */

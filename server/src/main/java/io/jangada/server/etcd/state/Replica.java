@@ -62,7 +62,7 @@ public final class Replica implements TimerHost {
     public static final int SPLIT_COMMANDS_VERSION = 2;
 
     private final Node<Result> node;
-    private final Supplier<Store> store;
+    private final Supplier<ActiveStore> store;
     private final MemberView memberView;
     private final Function<Command, Bytes> codec;
     private final ReplicaSettings settings;
@@ -96,7 +96,7 @@ public final class Replica implements TimerHost {
      */
     public Replica(
             Node<Result> node,
-            Supplier<Store> store,
+            Supplier<ActiveStore> store,
             MemberView memberView,
             Function<Command, Bytes> codec,
             ReplicaSettings settings,
@@ -281,6 +281,10 @@ public final class Replica implements TimerHost {
 
     @Override
     public Store store() {
+        return store.get().store();
+    }
+
+    public ActiveStore activeStore() {
         return store.get();
     }
 

@@ -16,9 +16,6 @@ public final class ResultMemory {
     /** The result of one operation, and its part of the response. */
     private static final long ANSWER_BYTES = 128;
 
-    /** A pair of a store in memory is the store's own object, or a copy without the value. */
-    private static final long SHARED_PAIR_BYTES = 8;
-
     private ResultMemory() {}
 
     /** Returns the size of a result with all its pairs loaded. */
@@ -36,16 +33,12 @@ public final class ResultMemory {
         return count;
     }
 
-    /**
-     * Returns the heap that only {@code result} holds.
-     *
-     * @param onDisk whether it comes from a store on disk, with which it shares no objects
-     */
-    public static long heapBytes(Result result, boolean onDisk) {
+    /** Returns the heap that only {@code result} holds. */
+    public static long heapBytes(Result result, StoreStrategy strategy) {
         if (result instanceof Result.TxnResult txn) {
             long sum = ANSWER_BYTES;
             for (Result.Answer inner : txn.results()) {
-                sum += heapBytes(inner, onDisk);
+                sum += heapBytes(inner, strategy);
             }
             return sum;
         }
@@ -57,8 +50,7 @@ public final class ResultMemory {
         if (pairs instanceof StoredPairs stored) {
             return ANSWER_BYTES + stored.heapBytes();
         }
-        return ANSWER_BYTES
-                + (onDisk ? ResultBudget.bytesOf(result) : SHARED_PAIR_BYTES * pairs.size());
+        return ANSWER_BYTES + strategy.pairBytes(result, pairs.size());
     }
 
     /**

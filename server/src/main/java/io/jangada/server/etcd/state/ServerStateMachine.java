@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The server's replicated state machine: the database, the members' published attributes and the
@@ -78,7 +79,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private volatile long usersBytes;
     private volatile long attributesBytes;
 
-    private final WriteBudgets budgets = WriteBudgets.ofBudget();
+    private final WriteBudgets budgets;
+    private final Supplier<ActiveStore> active;
     private final CompactionProgress compactions = new CompactionProgress();
 
     /**
@@ -89,6 +91,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      */
     public ServerStateMachine(
             DurableDatabase database,
+            Supplier<ActiveStore> active,
+            WriteBudgets budgets,
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
@@ -100,6 +104,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.onCheckerWork = onCheckerWork;
         this.listener = listener;
         this.database = database;
+        this.active = active;
+        this.budgets = budgets;
         this.attributes = attributes;
         this.tokens = tokens;
         this.counters = counters;
@@ -113,7 +119,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /** From now on, charges the state on the heap to {@code memory} after each batch. */
     public void chargeTo(StateMemory memory, SessionStats sessions) {
         chargeState = memory::refresh;
-        memory.track(Use.LEASES, () -> StateCosts.ofLeases(database.store()));
+        memory.track(Use.LEASES, () -> StateCosts.ofLeases(active.get()));
         memory.track(Use.SESSIONS, () -> StateCosts.ofSessions(sessions));
         memory.track(Use.RESPONSES, sessions::cachedBytes);
         memory.track(Use.USERS, () -> usersBytes);
@@ -205,14 +211,14 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      */
     @Override
     public Result apply(long index, Bytes command) {
-        boolean onDisk = database.store().isOnDisk();
-        ResultBudget budget = budgets.next(onDisk);
+        StoreStrategy strategy = active.get().strategy();
+        ResultBudget budget = budgets.next(strategy);
         Result result = apply(index, command, budget);
         if (budget.isExceeded() && result instanceof Result.Answer incomplete) {
             StoredPairs.release(incomplete);
             return DatabaseResultCodec.withoutResponse(incomplete);
         }
-        budgets.retain(result, onDisk);
+        budgets.retain(result, strategy);
         return result;
     }
 

@@ -4,7 +4,6 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
@@ -43,9 +42,8 @@ public final class StateCosts {
 
     private StateCosts() {}
 
-    /** A store on the heap counts its leases against its quota instead. */
-    static long ofLeases(Store store) {
-        return store.isOnDisk() ? (long) LEASE_BYTES * store.leaseCount() : 0;
+    static long ofLeases(ActiveStore active) {
+        return active.strategy().leaseBytes() * active.store().leaseCount();
     }
 
     static long ofSessions(SessionStats table) {

@@ -24,7 +24,9 @@ import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
 import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.backup.BackupSpool;
+import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.legacy.BackupMemoryLimit;
 import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.Await;
 
@@ -132,7 +134,11 @@ class BackupSenderTest {
                 snapshots,
                 new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
                 new BackupSpool(folder, freeBytes::get),
-                new BackupSender.BackupLimits(backupsMax, stallCheckInterval, 2, memory, disk),
+                new BackupSender.BackupLimits(
+                        backupsMax,
+                        stallCheckInterval,
+                        2,
+                        () -> database.store().isOnDisk() ? disk : memory),
                 LOG);
     }
 

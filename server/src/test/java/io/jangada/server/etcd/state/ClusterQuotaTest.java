@@ -11,6 +11,7 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.server.member.StoreSelector;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,8 @@ final class ClusterQuotaTest {
     private Store store = new Store();
     private Members members = Members.of(A, B).withLearner(C);
     private final ClusterQuota quota =
-            new ClusterQuota(A, CONFIGURED, attributes, () -> store, () -> HEAP_BYTES);
+            new ClusterQuota(
+                    A, CONFIGURED, attributes, new StoreSelector(() -> store, () -> HEAP_BYTES));
 
     ClusterQuotaTest() {
         quota.readMembersFrom(() -> members);

@@ -16,6 +16,7 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.server.member.StoreSelector;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,18 +52,19 @@ final class WriteBudgetsTest {
     void resultsOfOneBatchShareTheFreeMemory(boolean onDisk) {
         Store store = filled(onDisk, 1_200, 0);
         long free = 1_300 * (onDisk ? ResultSizeLimits.SORT_BYTES_PER_KEY : 8);
-        WriteBudgets budgets = new WriteBudgets(Long.MAX_VALUE, () -> free);
-        assertThat(fits(store, SORTED.limit(1_199), budgets.next(onDisk))).isTrue();
-        budgets.retain(store.range(ALL), onDisk);
-        assertThat(fits(store, SORTED.limit(1_199), budgets.next(onDisk))).isFalse();
+        StoreStrategy strategy = new StoreSelector(() -> store, () -> 0).get().strategy();
+        WriteBudgets budgets = new WriteBudgets(free);
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next(strategy))).isTrue();
+        budgets.retain(store.range(ALL), strategy);
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next(strategy))).isFalse();
         budgets.endBatch();
-        assertThat(fits(store, SORTED.limit(1_199), budgets.next(onDisk))).isTrue();
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next(strategy))).isTrue();
     }
 
     @Test
     void memberWithoutFreeMemoryLoadsEveryResultThatASessionCaches() {
         Store store = filled(true, DatabaseResultCodec.PAIRS_MAX, 110);
-        ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
+        ResultBudget budget = new WriteBudgets(0).next(DiskStrategy.INSTANCE);
         Result result = store.range(ALL, budget);
 
         assertThat(budget.isExceeded()).isFalse();
@@ -73,7 +75,7 @@ final class WriteBudgetsTest {
     @Test
     void rangesAndDeletedPairsNeedNoFreeMemory() {
         Store store = filled(true, 1_500, 0);
-        ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
+        ResultBudget budget = new WriteBudgets(0).next(DiskStrategy.INSTANCE);
         Txn txn =
                 new Txn(
                         List.of(),
@@ -82,14 +84,15 @@ final class WriteBudgetsTest {
         Result result = store.apply(txn, Long.MAX_VALUE, budget);
 
         assertThat(budget.isExceeded()).isFalse();
-        assertThat(ResultMemory.heapBytes(result, true)).isLessThan(3_000);
+        assertThat(ResultMemory.heapBytes(result, DiskStrategy.INSTANCE)).isLessThan(3_000);
         assertThat(result).isEqualTo(filled(false, 1_500, 0).apply(txn, Long.MAX_VALUE));
     }
 
     @Test
     void sessionJudgesAStoredResultWithoutReadingIt() {
         Result result =
-                filled(true, 4, 100_000).range(ALL, new WriteBudgets(0, () -> 0).next(true));
+                filled(true, 4, 100_000)
+                        .range(ALL, new WriteBudgets(0).next(DiskStrategy.INSTANCE));
         StoredPairs.release(result); // A read would now throw.
 
         assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
@@ -98,11 +101,11 @@ final class WriteBudgetsTest {
 
     @Test
     void previousValuesOfPutsNeedNoFreeMemory() {
-        ResultBudget budget = new WriteBudgets(0, () -> 0).next(true);
+        ResultBudget budget = new WriteBudgets(0).next(DiskStrategy.INSTANCE);
         Result result = filled(true, 6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE, budget);
 
         assertThat(budget.isExceeded()).isFalse();
-        assertThat(ResultMemory.heapBytes(result, true)).isLessThan(4_000);
+        assertThat(ResultMemory.heapBytes(result, DiskStrategy.INSTANCE)).isLessThan(4_000);
         assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
         Result loaded = ResultMemory.load((Result.Answer) result);
         StoredPairs.release(result); // A read would now throw.
@@ -114,9 +117,9 @@ final class WriteBudgetsTest {
     @Test
     void loadedResultsFillTheBatch() {
         Result result = filled(true, 2, 1 << 20).range(ALL);
-        WriteBudgets budgets = new WriteBudgets(0, () -> 4 << 20);
+        WriteBudgets budgets = new WriteBudgets(4 << 20);
 
-        budgets.retain(result, true);
+        budgets.retain(result, DiskStrategy.INSTANCE);
         assertThat(budgets.isBatchFull()).isTrue();
         budgets.endBatch();
         assertThat(budgets.isBatchFull()).isFalse();

@@ -1,4 +1,4 @@
-package io.jangada.server.etcd.maintenance;
+package io.jangada.server.etcd.state;
 
 import io.jangada.kv.Store;
 
@@ -15,13 +15,14 @@ import java.util.function.Supplier;
  * @param freeBytes supplies the free space of the engine's disk
  * @param smallStoreBytes what the snapshot of a smaller store may keep, in the units of the quota
  */
-record BackupDiskLimit(Supplier<Store> store, LongSupplier freeBytes, long smallStoreBytes) {
+public record BackupDiskLimit(Supplier<Store> store, LongSupplier freeBytes, long smallStoreBytes)
+        implements BackupPolicy {
     static BackupDiskLimit standard(Supplier<Store> store, LongSupplier freeBytes) {
         return new BackupDiskLimit(store, freeBytes, 1L << 30);
     }
 
-    /** Returns a check of whether a snapshot that is taken now has come to exceed the limit. */
-    BooleanSupplier track() {
+    @Override
+    public BooleanSupplier track() {
         SnapshotRetention retention = new SnapshotRetention(store);
         long bytesMax = Math.max(smallStoreBytes, store.get().bytes());
         return () -> {
@@ -29,5 +30,20 @@ record BackupDiskLimit(Supplier<Store> store, LongSupplier freeBytes, long small
             // A backup that keeps nothing goes on even if the disk is full.
             return retained > bytesMax || (retained > 0 && retained > freeBytes.getAsLong());
         };
+    }
+
+    @Override
+    public EtcdError error() {
+        return EtcdError.SNAPSHOT_KEEPS_DISK;
+    }
+
+    @Override
+    public String reason() {
+        return "it kept too much compacted history on disk";
+    }
+
+    @Override
+    public boolean spools() {
+        return false;
     }
 }

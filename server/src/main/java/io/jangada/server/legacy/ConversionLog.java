@@ -1,4 +1,4 @@
-package io.jangada.server.datadir;
+package io.jangada.server.legacy;
 
 import io.jangada.database.ConversionListener;
 
@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Logs the conversion of the store from memory to disk. The apply thread owns it. */
-final class ConversionLog implements ConversionListener {
+public final class ConversionLog implements ConversionListener {
     private static final System.Logger LOG = System.getLogger(ConversionLog.class.getName());
 
     private final Path store;
     private long startNanos;
 
-    ConversionLog(Path store) {
+    public ConversionLog(Path store) {
         this.store = store;
     }
 
