@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.mvcc.KeyVersion;
-
 /**
  * One version of a key.
  *
@@ -12,7 +10,7 @@ import io.jangada.kv.internal.mvcc.KeyVersion;
  */
 public record KeyValue(
         Key key, long createRevision, long modRevision, long version, Value value, long lease)
-        implements KeyVersion {
+        implements Version {
 
     /** Returns the marker of a deletion, which holds only the key and the deleting revision. */
     public static KeyValue tombstone(Key key, long revision) {

@@ -411,11 +411,6 @@ final class ArchitectureRules {
         @Override
         public void check(JavaClass type, ConditionEvents events) {
             List<JavaType> header = new ArrayList<>(type.getInterfaces());
-            // The heap storage keeps KeyValues as its versions, without a wrapper for each.
-            // KeyValue declares all methods of that interface itself, so a user never needs it.
-            if (type.getName().equals("io.jangada.kv.KeyValue")) {
-                header.removeIf(each -> each.getName().endsWith(".mvcc.KeyVersion"));
-            }
             type.getSuperclass().ifPresent(header::add);
             header.addAll(type.getTypeParameters());
             report(type.getName(), header.stream().flatMap(this::rawTypes), events);
