@@ -1,36 +1,33 @@
 package io.jangada.sim.load;
 
-import io.jangada.database.consistency.CheckHost;
-import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.HostProcess;
 
-/** The simulated thread that calls {@link ConsistencyChecker#turn} in one process. */
+import java.util.function.LongSupplier;
+
+/** A simulated thread beside the member, which runs when it is woken or its idle time ends. */
 public final class SimThread {
     private static final long DELAY_MIN_NANOS = 10_000;
     private static final long DELAY_MAX_NANOS = 30_000_000;
 
     private final HostProcess<?> process;
-    private final ConsistencyChecker checker;
-    private final CheckHost host;
+
     private final Choice choice;
-    private final Runnable afterTurn;
+    private final LongSupplier work;
     private boolean woken;
 
     /** Identifies the timer of the last turn, which replaces all earlier ones. */
     private long turns;
 
-    public SimThread(
-            HostProcess<?> process,
-            ConsistencyChecker checker,
-            CheckHost host,
-            Choice choice,
-            Runnable afterTurn) {
+    /**
+     * @param work does one turn, and returns the idle time after it in nanoseconds
+     */
+    public SimThread(HostProcess<?> process, Choice choice, LongSupplier work) {
+
         this.process = process;
-        this.checker = checker;
-        this.host = host;
+
         this.choice = choice;
-        this.afterTurn = afterTurn;
+        this.work = work;
     }
 
     public void wake() {
@@ -42,8 +39,7 @@ public final class SimThread {
 
     private void turn() {
         woken = false;
-        long idleNanos = checker.turn(host, process.clockNanos());
-        afterTurn.run();
+        long idleNanos = work.getAsLong();
         long turn = ++turns;
         process.after(
                 idleNanos,

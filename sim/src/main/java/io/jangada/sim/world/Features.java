@@ -93,6 +93,10 @@ public final class Features<R> {
             checkSessions();
             if (world.workload() instanceof StoreWorkload<R> store) {
                 store.enableSessions();
+                HealingGoal timers = store.enableTimers(world.choice("server timers"));
+                if (timers != null) {
+                    world.addHealingGoal(timers);
+                }
                 if (storage == null && !onHeap) {
                     storage = store::onEngine;
                 }

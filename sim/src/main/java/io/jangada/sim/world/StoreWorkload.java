@@ -1,5 +1,10 @@
 package io.jangada.sim.world;
 
+import io.jangada.node.StateMachine;
+import io.jangada.sim.chance.Choice;
+
+import org.jspecify.annotations.Nullable;
+
 /**
  * A workload on the product's database, which {@link Profile#SHIPPED} runs as a server does.
  *
@@ -11,4 +16,15 @@ public interface StoreWorkload<R> extends Workload<R> {
 
     /** Called before the run if clients may write in sessions. */
     default void enableSessions() {}
+
+    /**
+     * Called before the run if members run a server's timers. Returns their liveness condition, if
+     * the workload has them.
+     */
+    default @Nullable HealingGoal enableTimers(Choice choice) {
+        return null;
+    }
+
+    /** Called when a member has started, before it runs. */
+    default void onStarted(HostProcess<R> process, StateMachine<R> machine) {}
 }

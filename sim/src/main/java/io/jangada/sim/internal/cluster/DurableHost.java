@@ -89,7 +89,7 @@ public final class DurableHost<R> implements MachineStorage.Host {
     }
 
     void onStarted(Member<R> member) {
-        storage.onStarted(new SimProcess<>(world, host, this, member));
+        storage.onStarted(new SimProcess<>(world, host, member));
     }
 
     public boolean discardsOwnState() {

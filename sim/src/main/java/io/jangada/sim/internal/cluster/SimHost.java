@@ -24,6 +24,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.StoreWorkload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -274,6 +275,9 @@ public final class SimHost<R> {
         world.started(this, started, watched);
         if (durable != null) {
             durable.onStarted(started);
+        }
+        if (world.workload() instanceof StoreWorkload<R> store) {
+            store.onStarted(new SimProcess<>(world, this, started), watched.machine());
         }
         agents.add(started.driver());
         agents.add(started.applier());

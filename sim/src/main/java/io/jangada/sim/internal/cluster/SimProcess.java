@@ -5,9 +5,10 @@ import io.jangada.raft.ServerId;
 import io.jangada.sim.world.HostProcess;
 
 import java.util.List;
+import java.util.Objects;
 
 /** One start of a member on a host. */
-record SimProcess<R>(SimWorld<R> world, SimHost<R> host, DurableHost<R> durable, Member<R> member)
+record SimProcess<R>(SimWorld<R> world, SimHost<R> host, Member<R> member)
         implements HostProcess<R> {
     @Override
     public ServerId id() {
@@ -45,7 +46,7 @@ record SimProcess<R>(SimWorld<R> world, SimHost<R> host, DurableHost<R> durable,
 
     @Override
     public void restartWithoutState() {
-        durable.loseState();
+        Objects.requireNonNull(host.durable).loseState();
     }
 
     @Override

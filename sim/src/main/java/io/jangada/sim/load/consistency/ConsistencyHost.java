@@ -84,7 +84,7 @@ final class ConsistencyHost implements CheckHost {
         this.checker =
                 new ConsistencyChecker(
                         process.id(), policy, persistent.savedAlarm, process.clockNanos());
-        this.thread = new SimThread(process, checker, this, choice, this::checkTrust);
+        this.thread = new SimThread(process, choice, this::turn);
         alarmCheck.onStarted(policy.atStart());
         alarmCheck.check(process.id(), checker.trust());
         thread.wake();
@@ -179,11 +179,13 @@ final class ConsistencyHost implements CheckHost {
         thread.wake();
     }
 
-    private void checkTrust() {
+    private long turn() {
+        long idleNanos = checker.turn(this, process.clockNanos());
         if (members().all().size() <= 1) {
             alarmCheck.excuseStartCheck();
         }
         alarmCheck.check(id(), checker.trust());
+        return idleNanos;
     }
 
     @Override

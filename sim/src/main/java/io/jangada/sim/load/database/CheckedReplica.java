@@ -51,6 +51,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     private final ReferenceLog log;
     private final ViolationReporter reporter;
     private Predicate<Runnable> tryWithUnreadableValues = command -> false;
+    private Runnable afterBatch = () -> {};
     private long appliedIndex;
     private boolean loadingSnapshot;
     private @Nullable SimWatchThread dispatcher;
@@ -177,6 +178,11 @@ final class CheckedReplica implements EngineDatabase.Checker {
             dispatcher.storeChanged(loadingSnapshot);
         }
         loadingSnapshot = false;
+        afterBatch.run();
+    }
+
+    void afterEachBatch(Runnable listener) {
+        afterBatch = listener;
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * A client that sends one request at a time, without retries, and moves to another member after a
- * failure. Client 0 is the administrator: it compacts, changes auth and tracks leases.
+ * failure. Client 0 is the administrator: it changes auth, and does what no timer does.
  */
 final class DatabaseClient {
     /** Shorter than a member's own timeout. An answer that comes later is still checked. */
@@ -87,9 +87,13 @@ final class DatabaseClient {
         if (kind < 45) {
             return new ModelProposal.OfAuth(caller, auth.change(state));
         }
-        return kind < 60
-                ? new ModelProposal.OfStore(caller, requests.compaction())
-                : new ModelProposal.OfStore(Caller.ANONYMOUS, requests.leaseUpkeep());
+        ClusterTimers timers = load.timers();
+        if (kind < 60 && (timers == null || !timers.compacts())) {
+            return new ModelProposal.OfStore(caller, requests.compaction());
+        }
+        return timers == null
+                ? new ModelProposal.OfStore(Caller.ANONYMOUS, requests.leaseUpkeep())
+                : new ModelProposal.OfStore(caller, requests.write());
     }
 
     private void propose(long request, ModelProposal proposal) {

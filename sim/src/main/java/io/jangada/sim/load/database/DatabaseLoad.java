@@ -3,11 +3,14 @@ package io.jangada.sim.load.database;
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
+import io.jangada.sim.chance.Choice;
 import io.jangada.sim.load.DatabaseCase;
 import io.jangada.sim.load.EngineStorage;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.HealingGoal;
+import io.jangada.sim.world.HostProcess;
 import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.StoreWorkload;
 
@@ -24,11 +27,14 @@ import java.util.List;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class DatabaseLoad implements StoreWorkload<Result> {
+    private static final int LEASE_HOLDERS = 3;
+
     private final KeyValueLoad.Size size;
     private final ViolationReporter reporter = new ViolationReporter();
     private final ReferenceLog log = new ReferenceLog(reporter);
     private final List<DatabaseClient> clients = new ArrayList<>();
     private @Nullable CompactionSweepCheck sweepCheck;
+    private @Nullable ClusterTimers timers;
     private boolean stopped;
     private long acknowledged;
 
@@ -55,6 +61,19 @@ public final class DatabaseLoad implements StoreWorkload<Result> {
         return new EngineStorage(host, database -> new CheckedReplica(database, log, reporter));
     }
 
+    @Override
+    public HealingGoal enableTimers(Choice choice) {
+        timers = new ClusterTimers(log, reporter, choice);
+        return timers;
+    }
+
+    @Override
+    public void onStarted(HostProcess<Result> process, StateMachine<Result> machine) {
+        if (timers != null) {
+            timers.onStarted(process, CheckedReplica.of(machine));
+        }
+    }
+
     /** Only the member that was asked builds a result, which is compared with the model. */
     @Override
     public boolean comparesResults() {
@@ -69,7 +88,13 @@ public final class DatabaseLoad implements StoreWorkload<Result> {
     @Override
     public void start(Cluster<Result> cluster) {
         reporter.connect(cluster);
-        sweepCheck = new CompactionSweepCheck(cluster, log, reporter);
+        // The sweep's own compaction would hide an auto-compaction that never happens.
+        if (timers == null || !timers.compacts()) {
+            sweepCheck = new CompactionSweepCheck(cluster, log, reporter);
+        }
+        for (int number = 0; timers != null && number < LEASE_HOLDERS; number++) {
+            new LeaseHolder(this, timers, cluster, number).act();
+        }
         for (int number = 0; number <= size.clients(); number++) {
             clients.add(new DatabaseClient(this, cluster, number));
         }
@@ -106,6 +131,11 @@ public final class DatabaseLoad implements StoreWorkload<Result> {
 
     KeyValueLoad.Size size() {
         return size;
+    }
+
+    /** Null in the legacy profile. */
+    @Nullable ClusterTimers timers() {
+        return timers;
     }
 
     ReferenceLog log() {

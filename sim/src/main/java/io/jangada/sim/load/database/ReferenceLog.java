@@ -2,6 +2,7 @@ package io.jangada.sim.load.database;
 
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Put;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.node.Outcome;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The model's state after every log index, and the fate of every proposal. The first member to
@@ -76,11 +78,17 @@ final class ReferenceLog {
     private final ViolationReporter reporter;
     private final List<Entry> entries = new ArrayList<>();
     private final TreeMap<Long, DatabaseModel> models = new TreeMap<>();
+    private Consumer<ModelProposal> onSuccess = proposal -> {};
     private long observedIndex;
 
     ReferenceLog(ViolationReporter reporter) {
         this.reporter = reporter;
         models.put(0L, new DatabaseModel());
+    }
+
+    /** {@code listener} receives each proposal that the model accepts, when it is first applied. */
+    void onSuccess(Consumer<ModelProposal> listener) {
+        onSuccess = listener;
     }
 
     Entry register(ModelProposal proposal, ResultLimit limit) {
@@ -120,6 +128,9 @@ final class ReferenceLog {
             entry.index = index;
             entry.expected = step.result();
             ResultCoverage.count(reporter, entry.proposal, before, step);
+            if (!(step.result() instanceof Refusal)) {
+                onSuccess.accept(entry.proposal);
+            }
             checkRefusal(entry);
         }
         reporter.compare("I12", index, entry.index, "the index of", entry);

@@ -39,7 +39,10 @@ final class RequestGenerator {
     static final List<String> PREFIXES = List.of("a/", "b/", "c/");
 
     private static final Limits LIMITS = new Limits(ModelProposal.QUOTA_BYTES, 128);
-    private static final int LEASE_IDS = 5;
+
+    /** Higher IDs belong to the {@link LeaseHolder}s, and only expiry ends those leases. */
+    static final int LEASE_IDS = 5;
+
     private static final int TXN_DEPTH_MAX = 3;
 
     private final Choice choice;
@@ -90,7 +93,7 @@ final class RequestGenerator {
             return new LeaseGrant(anyLeaseId(), choice.between(1, 60));
         }
         if (kind < 66) {
-            return new LeaseRevoke(lease(), 0);
+            return new LeaseRevoke(Math.min(lease(), LEASE_IDS), 0);
         }
         return kind < 99 ? validTxn() : txnWithLargeResult();
     }
@@ -116,7 +119,7 @@ final class RequestGenerator {
                 choice.happens(0.7) ? Math.max(1, newest - choice.below(12)) : revision());
     }
 
-    /** A command that a leader sends to track and expire leases, or that a deposed one sent. */
+    /** Stands in for the lease timer in the legacy profile, whose saved seeds must not change. */
     Command leaseUpkeep() {
         long current = store().leaseKeeper();
         if (current == 0 || choice.happens(0.2)) {
