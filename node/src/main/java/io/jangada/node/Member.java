@@ -7,25 +7,26 @@ import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.apply.SnapshotTrigger;
+import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
 import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.driver.JournalEvents;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
-import io.jangada.node.internal.leadership.SlowDiskDetector;
 import io.jangada.node.internal.progress.ApplyMonitor;
 import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.queue.MessageSender;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.recorder.FlightRecorder;
-import io.jangada.node.internal.recorder.RaftStepper;
+import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionReply;
-import io.jangada.node.internal.snapshot.LogRebase;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.internal.wire.Fragment;
@@ -37,20 +38,15 @@ import io.jangada.node.session.SessionStats;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.MachinePosition;
-import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
 import io.jangada.raft.Probes;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Start;
 import io.jangada.raft.Status;
-import io.jangada.raft.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +106,7 @@ public final class Member<R> {
     private final QueryRunner queries;
     private final IndexWaiters indexWaiters;
     private final Driver<R> driver;
-    private final LatencyReporter latencies;
+    private final MemberContext<R> context;
     private final NodeMetrics metrics;
     private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
@@ -206,7 +202,6 @@ public final class Member<R> {
         this.config = config;
         this.clock = clock;
         this.wakes = wakes;
-        this.latencies = new LatencyReporter(clock);
         this.journal = storage.journal();
         this.inbox = inbox(config, wakes.driver());
         inbox.publishVersions(versions, state::clusterVersion);
@@ -230,20 +225,8 @@ public final class Member<R> {
                         wakes.apply());
         this.queries = new QueryRunner(applier, config.readsMax(), clock, config.tick());
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
-        Snapshot snapshot = recoveredSnapshot(storage);
-        Start start = recoveredState(storage, snapshot, chance);
-        this.flightRecorder =
-                new FlightRecorder(
-                        journal.disk(), config.blackBoxBytes(), config.self(), config.core());
-        SlowDiskDetector slowDisk =
-                new SlowDiskDetector(chance, config.core().electionTimeoutMin());
-        Timeouts timeouts = flightRecorder.recordDraws(slowDisk);
-        Raft raft =
-                shortcuts
-                        ? Raft.withShortcuts(start, config.core(), timeouts, instruments.probes())
-                        : new Raft(start, config.core(), timeouts, instruments.probes());
-        RaftStepper recorder = config.blackBoxBytes() == 0 ? RaftStepper.OFF : flightRecorder;
-        journal.start(new JournalEvents(), clock::now);
+        LatencyReporter latencies = new LatencyReporter(clock);
+        journal.start(new JournalEvents(inbox, latencies, wakes.disk()), clock::now);
         SnapshotExporter exporter =
                 machine instanceof DurableStateMachine
                         ? new SnapshotExporter(
@@ -262,30 +245,31 @@ public final class Member<R> {
                         inbox,
                         wakes.snapshot(),
                         exporter);
-        Driver.Dependencies<R> parts =
-                new Driver.Dependencies<>(
+        this.context =
+                new MemberContext<>(
                         config,
                         boot,
-                        raft,
-                        recorder,
-                        instruments.observer(),
-                        latencies,
+                        shortcuts,
+                        clock,
                         journal,
                         transport,
-                        clock,
+                        new MessageSender(transport, journal, inbox, config),
                         inbox,
                         proposals,
                         reads,
                         applier,
-                        List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()),
                         snapshotWorker,
-                        snapshot,
-                        LogRebase.endsWithForcedConfiguration(storage.log(), storage.prevTerm()),
-                        slowDisk,
-                        shortcuts,
                         stop);
-        this.driver = new Driver<>(parts);
-        this.metrics = new NodeMetrics(driver, parts, queries);
+        this.driver =
+                new Driver<>(
+                        context,
+                        storage,
+                        chance,
+                        instruments,
+                        latencies,
+                        List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
+        this.flightRecorder = driver.recorder();
+        this.metrics = new NodeMetrics(driver, context, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
         this.readiness =
                 new ReadinessRules(driver, startupGate, transport.bootGuard(), this::stats);
@@ -335,64 +319,6 @@ public final class Member<R> {
                 config.frameBytesMax(),
                 config.core().electionTimeoutMin() / 1_000_000,
                 wake);
-    }
-
-    /**
-     * Request tokens count up from a random start, so that two boots of a member never share one.
-     */
-    private Start recoveredState(Opening.Recovered storage, Snapshot snapshot, Chance chance) {
-        return new Start(
-                config.self(),
-                snapshot,
-                storage.hardState(),
-                storage.prevTerm(),
-                storage.log(),
-                storage.suspectFrom(),
-                chance.bits() & 0x7fff_ffff_0000_0000L);
-    }
-
-    /** If the snapshot was lost, the start of the log still gives its index and term. */
-    private Snapshot recoveredSnapshot(Opening.Recovered storage) {
-        if (storage.isLost()) {
-            long index = storage.log().first() - 1;
-            return new Snapshot(index, storage.prevTerm(), config.members());
-        }
-        Manifest newest = storage.snapshot();
-        return newest == null ? Snapshot.none(config.members()) : SnapshotWorker.toSnapshot(newest);
-    }
-
-    /** Forwards the WAL's callbacks to the driver's inbox. */
-    private final class JournalEvents implements Journal.Listener {
-        @Override
-        public void persisted(long write) {
-            inbox.report(new DriverInbox.EntriesPersisted(write));
-        }
-
-        @Override
-        public void fsynced(long nanos) {
-            latencies.onFsynced(nanos);
-        }
-
-        @Override
-        public boolean damaged(long first, long last, String where) {
-            inbox.report(new DriverInbox.EntriesDamaged(first, last, where));
-            return true;
-        }
-
-        @Override
-        public void saved(HardState hardState) {
-            inbox.report(new DriverInbox.HardStateSaved(hardState));
-        }
-
-        @Override
-        public void failed(String what, Throwable cause) {
-            inbox.report(new DriverInbox.FatalError(what, cause));
-        }
-
-        @Override
-        public void due(Lane lane) {
-            wakes.disk().accept(lane);
-        }
     }
 
     /** See {@link Node#propose(Bytes)}. */
@@ -489,7 +415,7 @@ public final class Member<R> {
     }
 
     private boolean isApplierBehind() {
-        return driver.committedIndex() - applier.lastApplied() > config.applyLagMax();
+        return driver.commits().commitIndex() - applier.lastApplied() > config.applyLagMax();
     }
 
     /** See {@link Node#isBusy}. */
@@ -561,7 +487,9 @@ public final class Member<R> {
 
     /** See {@link Node#saveSnapshot(Duration)}. */
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
-        return driver.snapshotRequests().submit(applier.lastApplied(), deadlineAfter(timeout));
+        return driver.snapshotSaver()
+                .requests()
+                .submit(applier.lastApplied(), deadlineAfter(timeout));
     }
 
     private long deadlineAfter(Duration timeout) {
@@ -580,18 +508,18 @@ public final class Member<R> {
         if (isStopped()) {
             return List.of();
         }
-        FollowerTracker.View view = driver.followers().view();
+        FollowerTracker.View view = driver.published().followers().view();
         return view.peers().stream().map(peer -> new FollowerStatus(peer, view)).toList();
     }
 
     /** See {@link Node#addListener}. */
     public void addListener(NodeListener listener) {
-        driver.listeners().add(listener);
+        driver.published().listeners().add(listener);
     }
 
     /** See {@link Node#removeListener}. */
     public void removeListener(NodeListener listener) {
-        driver.listeners().remove(listener);
+        driver.published().listeners().remove(listener);
     }
 
     /** See {@link Node#hasCaughtUp}. */
@@ -610,7 +538,7 @@ public final class Member<R> {
         if (now.cause() == Readiness.Cause.STOPPED || now.cause() == Readiness.Cause.REPAIRING) {
             return now;
         }
-        return startupGate.isOpen() ? Readiness.READY : driver.localState().load();
+        return startupGate.isOpen() ? Readiness.READY : driver.published().localState().load();
     }
 
     /** See {@link Node#confirmLeadership}. */
@@ -623,8 +551,8 @@ public final class Member<R> {
         wakes.driver().run();
         return round.thenApply(outcome ->
                 outcome instanceof ReadOutcome.Ready
-                        && driver.status().role() == Standing.LEADER
-                        && driver.status().currentTerm() == before.currentTerm());
+                        && driver.published().status().role() == Standing.LEADER
+                        && driver.published().status().currentTerm() == before.currentTerm());
     }
 
     /** See {@link Node#snapshot}. */
@@ -663,7 +591,7 @@ public final class Member<R> {
 
     /** See {@link Node#members}. */
     public Members members() {
-        return driver.members();
+        return driver.published().members();
     }
 
     /** See {@link Node#clusterVersion}. */
@@ -740,15 +668,7 @@ public final class Member<R> {
 
     RequestWatchdog newWatchdog() {
         return new RequestWatchdog(
-                clock,
-                config.requestTimeout(),
-                proposals,
-                reads,
-                List.of(
-                        queries.queue(),
-                        indexWaiters.queue(),
-                        applier.backups().queue(),
-                        driver.snapshotRequests().queue()));
+                clock, config.requestTimeout(), proposals, reads, driver.requestQueues());
     }
 
     /** See {@link Applier#flushMachine}. A member that has failed does not flush. */
@@ -803,7 +723,7 @@ public final class Member<R> {
 
     /** See {@link Node#status}. */
     public Status status() {
-        return driver.status();
+        return driver.published().status();
     }
 
     /**
@@ -816,7 +736,7 @@ public final class Member<R> {
 
     /** Like {@link #status}, with the applier's own index. */
     Status currentStatus() {
-        Status status = driver.status();
+        Status status = driver.published().status();
         long applied = Math.min(applier.lastApplied(), status.commitIndex());
         return applied <= status.lastApplied()
                 ? status
@@ -851,7 +771,7 @@ public final class Member<R> {
     }
 
     Bytes encodeState() {
-        return driver.encodeState();
+        return driver.protocol().core().encode(FlightRecorderFormat.COMPARED_ENTRIES);
     }
 
     /**
@@ -872,7 +792,7 @@ public final class Member<R> {
 
     /** See {@link Node#isDiskFull}. */
     public boolean isDiskFull() {
-        return driver.isDiskFull();
+        return context.isDiskFull();
     }
 
     /**
@@ -898,13 +818,13 @@ public final class Member<R> {
         return new Stats(
                 proposals.pending(),
                 proposals.failedCount(),
-                driver.leaderChanges(),
+                driver.leader().changes(),
                 applier.entries().duplicates(),
                 inbox.dropped(),
                 journal.bytes(),
                 snapshotWorker.downloadProgress().bytes(),
                 snapshotWorker.downloadProgress().totalBytes(),
-                driver.snapshotsRestored(),
+                driver.commits().restoreCount(),
                 snapshotWorker.corruptSnapshots());
     }
 
@@ -922,7 +842,7 @@ public final class Member<R> {
                 inbox.appendBytes(),
                 inbox.chunkFrames(),
                 inbox.chunkBytes(),
-                driver.unappliedBytes(),
+                driver.commits().unappliedBytes(),
                 journal.queuedBytes(),
                 journal.recentBytes(),
                 applier.entries().trackedBoots());

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.apply.QueryRunner;
+import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -25,7 +26,7 @@ public final class NodeMetrics {
     private final SnapshotWorker snapshotWorker;
     private final LatencyReporter latencies;
 
-    NodeMetrics(Driver<?> driver, Driver.Dependencies<?> parts, QueryRunner queries) {
+    NodeMetrics(Driver<?> driver, MemberContext<?> parts, QueryRunner queries) {
         this.driver = driver;
         this.proposals = parts.proposals();
         this.reads = parts.reads();
@@ -33,7 +34,7 @@ public final class NodeMetrics {
         this.inbox = parts.inbox();
         this.journal = parts.journal();
         this.snapshotWorker = parts.snapshotWorker();
-        this.latencies = parts.latencies();
+        this.latencies = driver.published().latencies();
     }
 
     /** Returns false once the member is closed or has failed. */
@@ -73,7 +74,7 @@ public final class NodeMetrics {
 
     /** Returns the number of snapshots that the member has written since it started. */
     public long snapshotsWritten() {
-        return driver.snapshotsWritten();
+        return driver.snapshotSaver().completedWrites();
     }
 
     /** Returns how often taking, reading or closing a snapshot has thrown since the start. */

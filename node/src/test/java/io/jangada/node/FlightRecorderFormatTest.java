@@ -64,7 +64,7 @@ class FlightRecorderFormatTest {
         Bytes initialState = raft.encode(FILE_BYTES / 2 / 32);
         draws.clear();
         Input input = new Input.ElectionElapsed();
-        List<Output> outputs = recorder.step(raft, input);
+        List<Output> outputs = FlightRecorderTest.step(recorder, raft, input);
         recorder.turn();
         ByteBuffer file = ByteBuffer.wrap(disk.bytes("blackbox"));
 

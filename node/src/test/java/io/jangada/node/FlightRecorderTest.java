@@ -331,12 +331,12 @@ class FlightRecorderTest {
         AtomicInteger wakes = new AtomicInteger();
         Part paced = recorder.paced(wakes::incrementAndGet);
         paced.turn();
-        recorder.step(raft, new Input.Tick(7));
+        step(recorder, raft, new Input.Tick(7));
         assertThat(wakes).hasValue(0);
         assertThat(paced.patience(second)).isEqualTo(second);
 
         Message newTerm = new Message.AppendEntries(5, 0, 0, 0, Entries.none(1));
-        recorder.step(raft, new Input.Receive(new ServerId(2), newTerm));
+        step(recorder, raft, new Input.Receive(new ServerId(2), newTerm));
         assertThat(wakes).hasValue(1);
         paced.turn();
         assertThat(recorder.pendingBytes()).isZero();
@@ -345,7 +345,7 @@ class FlightRecorderTest {
         paced.turn();
         assertThat(paced.patience(second)).isEqualTo(second);
         while (recorder.pendingBytes() <= 16 << 10) {
-            recorder.step(raft, new Input.Tick(8));
+            step(recorder, raft, new Input.Tick(8));
         }
         assertThat(wakes).as("many steps without a change").hasValue(2);
     }
@@ -356,8 +356,8 @@ class FlightRecorderTest {
         Settings settings = Settings.of(100, 1000);
         FlightRecorder recorder = new FlightRecorder(disk, 1 << 16, new ServerId(1), settings);
         Raft raft = follower(recorder, Entries.none(1), settings);
-        recorder.step(raft, new Input.Tick(7));
-        assertThatThrownBy(() -> recorder.step(raft, new Input.Applied(9)))
+        step(recorder, raft, new Input.Tick(7));
+        assertThatThrownBy(() -> step(recorder, raft, new Input.Applied(9)))
                 .isInstanceOf(IllegalStateException.class);
 
         Recording.Found recording = readable(file(disk));
@@ -379,7 +379,7 @@ class FlightRecorderTest {
         Arrays.fill(sizes, 300);
         Raft raft = follower(recorder, Entries.of(1, 1, Sizes.of(sizes)), settings);
         for (int i = 0; i < 1_000; i++) {
-            recorder.step(raft, new Input.Tick(i));
+            step(recorder, raft, new Input.Tick(i));
             recorder.turn();
         }
         Recording.Found recording = readable(file(disk));
@@ -402,7 +402,7 @@ class FlightRecorderTest {
         Arrays.setAll(terms, i -> i + 1);
         Entries log = Entries.of(1, terms, Sizes.of(new int[1_000]));
         Raft raft = follower(recorder, log, settings);
-        recorder.step(raft, new Input.Tick(7));
+        step(recorder, raft, new Input.Tick(7));
         assertThat(recorder.turn()).isTrue();
 
         Recording.Found recording = readable(file(disk));
@@ -412,5 +412,19 @@ class FlightRecorderTest {
         CollectingListener listener = new CollectingListener();
         assertThat(Replay.run(recording, listener)).isNull();
         assertThat(listener.steps).isEqualTo(1);
+    }
+
+    /** Steps a bare core as the protocol and the driver do. */
+    static List<Output> step(FlightRecorder recorder, Raft raft, Input input) {
+        Observer observer = recorder.recordSteps(Observer.NONE);
+        observer.stepping(raft, input);
+        try {
+            List<Output> outputs = raft.step(input);
+            observer.stepped(raft, input, List.of(), outputs);
+            return outputs;
+        } catch (RuntimeException broken) {
+            recorder.onStepFailed();
+            throw broken;
+        }
     }
 }

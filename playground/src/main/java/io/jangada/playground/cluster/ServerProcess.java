@@ -1,8 +1,11 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.node.Config;
-import io.jangada.node.internal.protocol.LeaderFailureDetector;
-import io.jangada.node.internal.protocol.LeaseWaiver;
+import io.jangada.node.internal.protocol.Facts;
+import io.jangada.node.internal.protocol.Protocol;
+import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.protocol.ProtocolOutput;
+import io.jangada.node.internal.protocol.ProtocolSettings;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.playground.timeline.Event.Tone;
 import io.jangada.playground.timeline.LogView;
@@ -21,15 +24,14 @@ import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Start;
 import io.jangada.raft.Timeouts;
-import io.jangada.sim.check.InvariantOracle;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
 /**
- * A running server: the shipped Raft core and fast failover, and a small driver that carries out
- * its outputs on the simulated disk and network. The simulator's oracle checks every step.
+ * A running server: the shipped protocol, and a small driver that carries out its outputs on the
+ * simulated disk and network. The simulator's oracle checks every step.
  */
 final class ServerProcess {
     private static final long TICK_MICROS = 5_000;
@@ -40,14 +42,12 @@ final class ServerProcess {
     private final Environment environment;
     private final Raft raft;
     private final Register register;
-    private final LeaderFailureDetector failureDetector;
-
-    /** No client of the playground asks for a lease read, so every leader waives its lease. */
-    private final LeaseWaiver leaderWaiver = new LeaseWaiver(true);
+    private final Protocol protocol;
 
     private @Nullable SnapshotDownload download;
     private long lastTickAt = -1;
     private long lastTicket;
+    private boolean failingOver;
 
     ServerProcess(
             ServerId id,
@@ -73,9 +73,13 @@ final class ServerProcess {
                         log,
                         log.last() + 1,
                         firstReadToken);
-        this.raft = Raft.withShortcuts(start, environment.coreSettings, timeouts, Probes.NONE);
-        Config config = Config.of(id, Members.NONE, environment.coreSettings);
-        this.failureDetector = new LeaderFailureDetector(config, true, nowNanos());
+        this.protocol =
+                Protocol.start(
+                        start,
+                        ProtocolSettings.shipped(
+                                environment.coreSettings, timeouts, Probes.NONE, this::observe));
+        this.raft = protocol.core();
+        protocol.step(Facts.healthy(nowNanos()), new ProtocolInput.Started(List.of()));
         environment.narrator.reset(raft);
     }
 
@@ -88,23 +92,22 @@ final class ServerProcess {
     }
 
     void onConnectionClosed(ServerId peer) {
-        if (peer.equals(raft.status().leader())) {
-            failureDetector.onConnectionClosed(peer, raft.members(), nowNanos());
-        }
-        step(new Input.Lost(peer));
+        step(new ProtocolInput.ConnectionClosed(peer), List.of());
     }
 
     void onConnectionAccepted(ServerId peer) {
-        failureDetector.onConnectionAccepted(peer);
+        stepProtocol(new ProtocolInput.ConnectionAccepted(peer), List.of());
     }
 
-    private void onLeaderFailure(Input timer) {
-        if (timer instanceof Input.ElectionElapsed) {
+    private void observe(Raft core, Input input, List<Payload> payloads, List<Output> outputs) {
+        if (input instanceof Input.ElectionElapsed && failingOver) {
             environment.log(
                     Tone.INFO,
                     name + " does not wait for its timer: the leader's connection has closed.");
         }
-        step(timer);
+        environment.changed |= !(input instanceof Input.Tick);
+        environment.oracle.stepped(id, core, input, payloads, outputs);
+        environment.narrator.observe(environment.nowMicros, core);
     }
 
     long nextEventAt() {
@@ -126,7 +129,9 @@ final class ServerProcess {
     void advance() {
         if (nextTickAt() <= environment.nowMicros) {
             tick();
-            failureDetector.poll(nowNanos(), true, this::onLeaderFailure);
+            failingOver = raft.status().leader() != null;
+            stepProtocol(new ProtocolInput.TimersPolled(), List.of());
+            failingOver = false;
         }
         completeWrites(environment.nowMicros);
     }
@@ -146,7 +151,7 @@ final class ServerProcess {
     void tick() {
         if (lastTickAt < environment.nowMicros) {
             lastTickAt = environment.nowMicros;
-            stepCore(new Input.Tick(lastTickAt * 1_000), List.of());
+            stepProtocol(new ProtocolInput.TurnStarted(true), List.of());
         }
     }
 
@@ -197,7 +202,7 @@ final class ServerProcess {
 
     void preload(ServerId sender, long term, StoredState sent) {
         Message append = new Message.AppendEntries(term, 0, 0, 0, sent.retainedEntries());
-        step(new Input.Receive(sender, append), sent.log());
+        receive(sender, append, sent.log());
         completeWrites(Long.MAX_VALUE);
     }
 
@@ -206,15 +211,17 @@ final class ServerProcess {
         switch (envelope.message()) {
             case Message.FetchSnapshot request -> sendChunk(envelope.from(), request);
             case Message.SnapshotChunk chunk -> onChunk(chunk, envelope.content);
-            default -> {
-                Message message = envelope.message();
-                if (!failureDetector.shouldDrop(message, nowNanos())) {
-                    failureDetector.onReceived(
-                            envelope.from(), leaderWaiver.addTo(message), nowNanos());
-                    step(new Input.Receive(envelope.from(), message), envelope.content);
-                }
-            }
+            default -> receive(envelope.from(), envelope.message(), envelope.content);
         }
+    }
+
+    /** No client of the playground asks for a lease read, so every leader waives its lease. */
+    private void receive(ServerId from, Message message, List<LogEntry> content) {
+        PeerMessage typed =
+                message instanceof Message.Heartbeat heartbeat
+                        ? new PeerMessage.Heartbeat(heartbeat, true)
+                        : new PeerMessage.Core(message, payloads(content));
+        step(new ProtocolInput.Received(from, typed), content);
     }
 
     private void sendChunk(ServerId to, Message.FetchSnapshot request) {
@@ -270,29 +277,37 @@ final class ServerProcess {
     }
 
     private void step(Input input, List<LogEntry> content) {
-        tick();
-        environment.changed = true;
-        stepCore(input, content);
+        step(new ProtocolInput.Core(input, payloads(content)), content);
     }
 
-    private void stepCore(Input input, List<LogEntry> content) {
-        List<Payload> payloads = content.stream().map(LogEntry::payload).toList();
-        List<Output> outputs = raft.step(input);
-        environment.oracle.stepped(id, raft, input, payloads, outputs);
-        environment.narrator.observe(environment.nowMicros, raft);
-        for (Output output : outputs) {
+    private void step(ProtocolInput input, List<LogEntry> content) {
+        tick();
+        stepProtocol(input, content);
+    }
+
+    private static List<Payload> payloads(List<LogEntry> content) {
+        return content.stream().map(LogEntry::payload).toList();
+    }
+
+    private void stepProtocol(ProtocolInput input, List<LogEntry> content) {
+        for (ProtocolOutput output : protocol.step(Facts.healthy(nowNanos()), input)) {
             environment.changed = true;
-            carryOut(output, input, content, payloads);
+            switch (output) {
+                case ProtocolOutput.Core(var core) -> carryOut(core, input, content);
+                case ProtocolOutput.Send(var to, PeerMessage.Plain plain) ->
+                        carryOut(new Output.Send(to, plain.message()), input, content);
+                default -> throw new IllegalStateException("a healthy server asked for " + output);
+            }
         }
         long applied = register.appliedIndex();
         register.apply(disk.written(), raft.status().commitIndex());
         if (register.appliedIndex() > applied) {
-            stepCore(new Input.Applied(register.appliedIndex()), List.of());
+            stepProtocol(
+                    new ProtocolInput.Core(new Input.Applied(register.appliedIndex())), List.of());
         }
     }
 
-    private void carryOut(
-            Output output, Input input, List<LogEntry> content, List<Payload> payloads) {
+    private void carryOut(Output output, ProtocolInput input, List<LogEntry> content) {
         long now = environment.nowMicros;
         StoredState stored = disk.written();
         switch (output) {
@@ -302,7 +317,7 @@ final class ServerProcess {
                             stored.withHardState(hardState),
                             new Input.HardStatePersisted(hardState));
             case Output.Append append -> {
-                List<Payload> appended = InvariantOracle.appendedPayloads(append, input, payloads);
+                List<Payload> appended = input.payloadsFor(append);
                 disk.write(
                         now,
                         stored.withEntries(append.entries(), appended),
@@ -340,8 +355,7 @@ final class ServerProcess {
                     environment.log(Tone.WARNING, name + " gives up the leadership transfer.");
                 }
             }
-            case Output.Changed _ -> failureDetector.reset();
-            case Output.Commit _, Output.Reconfigured _ -> {}
+            case Output.Changed _, Output.Commit _, Output.Reconfigured _ -> {}
         }
     }
 
@@ -361,7 +375,6 @@ final class ServerProcess {
     }
 
     private void send(ServerId to, Message message, List<LogEntry> content) {
-        failureDetector.onSent(to, message, nowNanos());
         environment.network.send(environment.nowMicros, id, to, message, content);
     }
 

@@ -50,17 +50,19 @@ public final class CatchUpWorker implements Part {
     public boolean turn() {
         if (!started) {
             started = true;
-            driver.localState().onHintRead(hint.read());
+            driver.published().localState().onHintRead(hint.read());
         }
         if (driver.isStopped()) {
             idle = true;
         } else if (startup.isOpen()) {
-            driver.localState().wakeOnCommit(wake); // First, so that no commit goes unnoticed.
+            driver.published()
+                    .localState()
+                    .wakeOnCommit(wake); // First, so that no commit goes unnoticed.
             idle = !writeHint();
             if (!idle) {
-                driver.localState().wakeOnCommit(null);
+                driver.published().localState().wakeOnCommit(null);
             }
-        } else if (lastRead.isDone() && driver.status().leader() != null) {
+        } else if (lastRead.isDone() && driver.published().status().leader() != null) {
             lastRead = read.get();
         }
         return false; // Another turn at once would write the hint for each batch.
@@ -68,7 +70,7 @@ public final class CatchUpWorker implements Part {
 
     /** Returns false if there was nothing to write. */
     public boolean writeHint() {
-        LogPosition committed = driver.localState().committed();
+        LogPosition committed = driver.published().localState().committed();
         if (!started
                 || !startup.isOpen()
                 || driver.isStopped()

@@ -34,7 +34,7 @@ public final class ReadinessRules {
     }
 
     public Readiness current() {
-        Status status = driver.status();
+        Status status = driver.published().status();
         if (driver.isStopped()) {
             return Readiness.notReady(Cause.STOPPED, "this member has stopped");
         }

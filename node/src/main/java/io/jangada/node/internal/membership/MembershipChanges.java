@@ -99,47 +99,35 @@ public final class MembershipChanges {
         }
     }
 
-    /**
-     * Handles a forwarded change or its response. Returns false for any other message, which is for
-     * the core.
-     */
-    public boolean tryHandle(
+    /** Handles a change that a follower has forwarded. */
+    void onRequest(
             ServerId from,
-            Message message,
+            Message.ChangeMembers request,
             long now,
             boolean isLeader,
             Consumer<Input.ChangeMembers> step) {
-        switch (message) {
-            case Message.ChangeMembers request -> {
-                Requester requester = new Requester(from, request.token());
-                Message cached = cachedResponses.get(requester);
-                if (cached != null) {
-                    send.accept(from, cached);
-                } else if (isLeader
-                        && inProgress.size() < IN_PROGRESS_MAX
-                        && inProgress.values().stream()
-                                .noneMatch(each -> requester.equals(each.requester()))) {
-                    long ticket = ++lastTicket;
-                    inProgress.put(
-                            ticket,
-                            new PendingChange(now + timeoutNanos, request.next(), null, requester));
-                    step.accept(
-                            new Input.ChangeMembers(ticket, request.expected(), request.next()));
-                }
-                // A member that is not the leader does not respond. The requester times out and
-                // checks the configuration.
-            }
-            case Message.ChangeMembersReply reply -> {
-                PendingChange pending = inProgress.get(reply.token() - boot);
-                if (pending != null && pending.done() != null) {
-                    complete(reply.token() - boot, reply.why(), reply.term());
-                }
-            }
-            default -> {
-                return false;
-            }
+        Requester requester = new Requester(from, request.token());
+        Message cached = cachedResponses.get(requester);
+        if (cached != null) {
+            send.accept(from, cached);
+        } else if (isLeader
+                && inProgress.size() < IN_PROGRESS_MAX
+                && inProgress.values().stream()
+                        .noneMatch(each -> requester.equals(each.requester()))) {
+            long ticket = ++lastTicket;
+            inProgress.put(
+                    ticket, new PendingChange(now + timeoutNanos, request.next(), null, requester));
+            step.accept(new Input.ChangeMembers(ticket, request.expected(), request.next()));
         }
-        return true;
+        // A member that is not the leader does not respond. The requester times out and
+        // checks the configuration.
+    }
+
+    public void onResponse(Message.ChangeMembersReply reply) {
+        PendingChange pending = inProgress.get(reply.token() - boot);
+        if (pending != null && pending.done() != null) {
+            complete(reply.token() - boot, reply.why(), reply.term());
+        }
     }
 
     public void onRejected(long ticket, Refusal why, long term) {

@@ -1,57 +1,73 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.raft.Input;
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
 
 /**
  * Keeps a member from campaigning until it has applied what it knows to be committed. It only drops
  * and delays messages, as the network may, and never keeps the member from voting.
  */
-public final class CampaignGate {
+final class CampaignGate {
     /** Every other voter's election timer expires within two election timeouts. */
     private static final int HOLD_TIMEOUTS = 3;
 
     private final long timeoutNanos;
-    private boolean campaigning;
-    private long campaignStartNanos;
-    private Input.@Nullable Receive timeoutNow;
-    private long timeoutNowNanos;
+    private final RuleTimers timers;
 
-    public CampaignGate(long electionTimeoutNanos) {
+    /** The sender of the held TimeoutNow, or null. */
+    private @Nullable ServerId heldFrom;
+
+    private long heldTerm;
+
+    CampaignGate(long electionTimeoutNanos, RuleTimers timers) {
         this.timeoutNanos = electionTimeoutNanos;
+        this.timers = timers;
     }
 
-    public void onLeaderKnown() {
-        campaigning = false;
+    void onLeaderKnown() {
+        timers.stop(RuleTimer.CAMPAIGN_HOLD);
     }
 
     /**
      * Returns whether a pre-vote may be sent; the core repeats it every heartbeat interval. The
      * hold ends, because this member may be the only one whose log can win.
      */
-    public boolean admitPreVote(long now, boolean caughtUp) {
-        if (!campaigning) {
-            campaigning = true;
-            campaignStartNanos = now;
-        }
-        return caughtUp || now - campaignStartNanos >= HOLD_TIMEOUTS * timeoutNanos;
+    boolean admitPreVote(boolean caughtUp) {
+        boolean holdEnded =
+                timers.checkLasted(RuleTimer.CAMPAIGN_HOLD, true, HOLD_TIMEOUTS * timeoutNanos);
+        return caughtUp || holdEnded;
     }
 
     /** A leader that is removed, or of an older release, picks its successor by the log alone. */
-    public void holdTimeoutNow(Input.Receive received, long now) {
-        timeoutNow = received;
-        timeoutNowNanos = now;
+    void holdTimeoutNow(ServerId from, long term) {
+        heldFrom = from;
+        heldTerm = term;
+        timers.start(RuleTimer.TIMEOUT_NOW_HOLD, timeoutNanos / 2);
     }
 
-    public boolean holdsTimeoutNow() {
-        return timeoutNow != null;
+    boolean holdsTimeoutNow() {
+        return heldFrom != null;
     }
 
-    /** Returns the held message once the member has caught up, unless it is too old by then. */
-    public Input.@Nullable Receive releaseTimeoutNow(long now, boolean caughtUp) {
-        Input.Receive held = now - timeoutNowNanos < timeoutNanos / 2 ? timeoutNow : null;
-        timeoutNow = caughtUp ? null : held;
-        return caughtUp ? held : null;
+    /** Emits the held message once the member has caught up, unless it is too old by then. */
+    void releaseTimeoutNow(boolean caughtUp, Consumer<ProtocolOutput> emit) {
+        if (heldFrom != null && timers.isRunning(RuleTimer.TIMEOUT_NOW_HOLD)) {
+            if (!caughtUp) {
+                return;
+            }
+            emit.accept(new ProtocolOutput.Redeliver(heldFrom, new Message.TimeoutNow(heldTerm)));
+        }
+        heldFrom = null;
+        heldTerm = 0;
+        timers.stop(RuleTimer.TIMEOUT_NOW_HOLD);
+    }
+
+    void transcribe(StateCodec codec) {
+        heldFrom = codec.server(heldFrom);
+        heldTerm = codec.number(heldTerm);
     }
 }

@@ -9,34 +9,34 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The entries of the log that have no intact copy on this member. The driver changes it, and any
- * thread may read the counts.
+ * The entries of the log that have no intact copy on this member. The counts are statistics, which
+ * no rule reads.
  */
 public final class DamagedEntries {
+    static final DamagedEntry BLANK = new DamagedEntry(0, 0, false, false, "");
+
     private final TreeMap<Long, DamagedEntry> byIndex = new TreeMap<>();
     private long reports;
-    private volatile int count;
-    private volatile long foundCount;
+    private long foundCount;
+    private long repairedCount;
 
     /** Returns false if the entry was known to be damaged. */
-    public boolean add(DamagedEntry entry) {
+    boolean add(DamagedEntry entry) {
         if (byIndex.putIfAbsent(entry.index(), entry) != null) {
             return false;
         }
-        count = byIndex.size();
-        foundCount = foundCount() + 1;
+        foundCount++;
         return true;
     }
 
     /** Removes the entries from {@code first} to {@code last}, inclusive. */
-    public void remove(long first, long last) {
+    void remove(long first, long last) {
         if (!byIndex.isEmpty() && first <= last) {
             byIndex.subMap(first, true, last, true).clear();
-            count = byIndex.size();
         }
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return byIndex.isEmpty();
     }
 
@@ -44,27 +44,27 @@ public final class DamagedEntries {
         return byIndex.get(index);
     }
 
-    public boolean contains(long index, long term) {
+    boolean contains(long index, long term) {
         DamagedEntry entry = byIndex.get(index);
         return entry != null && entry.term() == term;
     }
 
-    public @Nullable DamagedEntry firstAfter(long index) {
+    @Nullable DamagedEntry firstAfter(long index) {
         Map.Entry<Long, DamagedEntry> first = byIndex.higherEntry(index);
         return first == null ? null : first.getValue();
     }
 
     /** The last damaged index up to {@code index}, or 0. */
-    public long lastUpTo(long index) {
+    long lastUpTo(long index) {
         Long last = byIndex.floorKey(index);
         return last == null ? 0 : last;
     }
 
-    public Collection<DamagedEntry> from(long index) {
+    Collection<DamagedEntry> from(long index) {
         return byIndex.tailMap(index, true).values();
     }
 
-    public void countReport() {
+    void countReport() {
         reports++;
     }
 
@@ -74,10 +74,32 @@ public final class DamagedEntries {
     }
 
     public int count() {
-        return count;
+        return byIndex.size();
     }
 
     public long foundCount() {
         return foundCount;
+    }
+
+    void onRepaired(long index) {
+        byIndex.remove(index);
+        repairedCount++;
+    }
+
+    public long repairedCount() {
+        return repairedCount;
+    }
+
+    void transcribe(StateCodec codec) {
+        codec.list(byIndex.values(), BLANK, entry -> transcribe(codec, entry)).forEach(this::add);
+    }
+
+    static DamagedEntry transcribe(StateCodec codec, DamagedEntry entry) {
+        return new DamagedEntry(
+                codec.number(entry.index()),
+                codec.number(entry.term()),
+                codec.flag(entry.wasDurable()),
+                codec.flag(entry.mayBeConfiguration()),
+                codec.text(entry.where()));
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
@@ -17,9 +18,19 @@ public final class SoleVoterRule {
     private SoleVoterRule() {}
 
     /**
+     * Whether a new cluster was forced and has not run yet. Its configuration is the first entry of
+     * a term, which otherwise is a leader's no-op.
+     */
+    public static boolean endsWithForcedConfiguration(Entries log, long prevTerm) {
+        long last = log.last();
+        return log.configurations().containsKey(last)
+                && log.term(last) > (last == log.first() ? prevTerm : log.term(last - 1));
+    }
+
+    /**
      * @param forced whether the configuration was forced, so that no other member is left
      */
-    public static boolean mayCampaignAtOnce(Raft raft, boolean forced) {
+    static boolean mayCampaignAtOnce(Raft raft, boolean forced) {
         Status status = raft.status();
         if (status.role() != Standing.FOLLOWER || status.leader() != null) {
             return false;

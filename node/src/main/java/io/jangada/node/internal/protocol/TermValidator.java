@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
 
 /**
@@ -7,7 +8,7 @@ import io.jangada.raft.Message;
  * message with the largest possible term would leave the cluster unable to hold another election.
  * There is also no vote in term 0.
  */
-public final class TermValidator {
+final class TermValidator {
     /** The largest plausible jump in term: more elections than a member can miss. */
     private static final long MISSED_ELECTIONS_MAX = 1L << 40;
 
@@ -16,8 +17,11 @@ public final class TermValidator {
     /**
      * Whether a correct peer could send {@code message} to a member with the given durable term.
      */
-    public static boolean isPlausible(Message message, long durableTerm) {
-        boolean validTerm = message.term() > 0 || !(message instanceof Message.RequestVote);
+    static boolean isPlausible(PeerMessage message, long durableTerm) {
+        boolean validTerm =
+                message.term() > 0
+                        || !(message instanceof PeerMessage.Core core
+                                && core.message() instanceof Message.RequestVote);
         return validTerm && message.term() - durableTerm <= MISSED_ELECTIONS_MAX;
     }
 }

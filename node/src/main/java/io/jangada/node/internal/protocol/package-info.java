@@ -1,4 +1,12 @@
-/** The whole protocol as one pure state machine. */
+/**
+ * The whole protocol as one pure state machine: the Raft core, and every rule that drops, rewrites,
+ * delays or adds to its messages. The driver, the model checker and the playground all step {@link
+ * io.jangada.node.internal.protocol.Protocol}.
+ *
+ * <p>Nothing here reads a clock, takes a lock, logs or does I/O. A new rule keeps its timeouts in
+ * {@code RuleTimers}, reads its surroundings from {@code Facts}, acts through a {@code
+ * ProtocolOutput}, and adds its fields to the encoding.
+ */
 @NullMarked
 package io.jangada.node.internal.protocol;
 

@@ -3,6 +3,8 @@ package io.jangada.node.internal.queue;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
@@ -49,6 +51,10 @@ public final class MessageSender {
         this.inbox = inbox;
         this.config = config;
         this.queuedMax = 2 * config.core().windowMessagesMax();
+    }
+
+    public boolean send(ServerId to, PeerMessage message) {
+        return transport.send(to, PeerCodec.encode(config.group(), message));
     }
 
     public boolean send(ServerId to, Message message, List<Payload> payloads) {

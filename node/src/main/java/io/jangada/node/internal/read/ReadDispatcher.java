@@ -1,16 +1,21 @@
 package io.jangada.node.internal.read;
 
-import io.jangada.node.Config;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.raft.Input;
+import io.jangada.raft.ServerId;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Obtains read indexes from the Raft core for this member's linearizable reads (Raft thesis §6.4).
@@ -20,33 +25,27 @@ import java.util.function.BiConsumer;
  */
 public final class ReadDispatcher {
     private final PendingReads reads;
-    private final BiConsumer<Long, PendingReads.ReadBatch> onReadIndex;
-    private final Config config;
+    private final MemberContext<?> member;
+    private final ProtocolRunner runner;
+    private final LagDetector lag;
     private final LinkedHashMap<Long, PendingReads.ReadBatch> inFlight = new LinkedHashMap<>();
     private List<PendingReads.ReadBatch> rejected = new ArrayList<>();
     private long lastTicket;
     private boolean retryNow;
 
-    /** Submits a read request to the Raft core. */
-    public interface ReadIndexRequester {
-        void request(long ticket, ReadMode mode);
+    public ReadDispatcher(MemberContext<?> member, ProtocolRunner runner) {
+        this.member = member;
+        this.runner = runner;
+        this.reads = member.reads();
+        this.lag = new LagDetector(member.electionTimeoutNanos());
     }
 
-    /**
-     * The callback receives a read index and the reads that may be served once that index is
-     * applied.
-     */
-    public ReadDispatcher(
-            PendingReads reads,
-            BiConsumer<Long, PendingReads.ReadBatch> onReadIndex,
-            Config config) {
-        this.reads = reads;
-        this.onReadIndex = onReadIndex;
-        this.config = config;
+    public LagDetector lag() {
+        return lag;
     }
 
     /** Submits new reads. At a tick or after a leader change it also resubmits rejected ones. */
-    public boolean dispatch(long now, boolean ticked, ReadIndexRequester requester) {
+    public boolean dispatch(long now, boolean ticked) {
         boolean worked = false;
         if (ticked) {
             expire(now);
@@ -56,10 +55,10 @@ public final class ReadDispatcher {
             List<PendingReads.ReadBatch> batches = rejected;
             rejected = new ArrayList<>();
             worked = !batches.isEmpty();
-            submit(batches, requester);
+            submit(batches);
         }
         if (!reads.isEmpty()) {
-            submit(reads.take(now + config.requestTimeout()), requester);
+            submit(reads.take(now + member.config().requestTimeout()));
             worked = true;
         }
         return worked;
@@ -68,14 +67,26 @@ public final class ReadDispatcher {
     /**
      * Registers all batches before it submits the first, so that none is lost if the core throws.
      */
-    private void submit(List<PendingReads.ReadBatch> batches, ReadIndexRequester requester) {
+    private void submit(List<PendingReads.ReadBatch> batches) {
         long ticket = lastTicket;
         for (PendingReads.ReadBatch batch : batches) {
             inFlight.put(++lastTicket, batch);
         }
         for (PendingReads.ReadBatch batch : batches) {
-            requester.request(++ticket, batch.mode);
+            ticket++;
+            runner.step(
+                    batch.mode == ReadMode.LEASE
+                            ? leaseRead(ticket)
+                            : new ProtocolInput.Core(new Input.Read(ticket)));
         }
+    }
+
+    private ProtocolInput leaseRead(long ticket) {
+        SortedMap<ServerId, Long> timeouts = new TreeMap<>();
+        for (ServerId peer : runner.protocol().core().members().all()) {
+            timeouts.put(peer, member.transport().electionTimeoutMillis(peer));
+        }
+        return new ProtocolInput.LeaseRead(ticket, member.clock().now(), timeouts);
     }
 
     private void expire(long now) {
@@ -96,7 +107,7 @@ public final class ReadDispatcher {
             return;
         }
         if (batch.awaitsApply) {
-            onReadIndex.accept(readIndex, batch);
+            member.applier().read(readIndex, batch);
         } else {
             reads.complete(batch, new ReadOutcome.Ready(readIndex));
         }
@@ -114,11 +125,23 @@ public final class ReadDispatcher {
         retryNow = true;
     }
 
-    public List<PendingReads.ReadBatch> removeAll() {
+    /** Fails the reads whose index was not applied by their deadline. */
+    public void expireUnapplied(long now) {
+        fail(member.applier().removeExpiredReads(now), Reason.TIMED_OUT);
+    }
+
+    /** Fails all pending reads, at whichever stage they are. */
+    public void failAll(Reason why) {
+        fail(reads.take(Long.MAX_VALUE), why);
         List<PendingReads.ReadBatch> rest = new ArrayList<>(inFlight.values());
         rest.addAll(rejected);
         inFlight.clear();
         rejected.clear();
-        return rest;
+        fail(rest, why);
+        fail(member.applier().removeExpiredReads(Long.MAX_VALUE), why);
+    }
+
+    private void fail(List<PendingReads.ReadBatch> batches, Reason why) {
+        batches.forEach(batch -> reads.complete(batch, new ReadOutcome.Refused(why)));
     }
 }

@@ -1,14 +1,17 @@
 package io.jangada.node.internal.recorder;
 
+import io.jangada.node.Observer;
 import io.jangada.node.Part;
 import io.jangada.node.Replay;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Timeouts;
@@ -35,7 +38,7 @@ import java.util.List;
  * long log that state has the sizes of the newest entries only, which keeps it small and does not
  * stall the driver. A state that is still too large is omitted, and that half has only inputs.
  */
-public final class FlightRecorder implements RaftStepper, Part {
+public final class FlightRecorder implements Part {
     private static final System.Logger LOG = System.getLogger(FlightRecorder.class.getName());
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int DRAWS_MAX = 16;
@@ -59,6 +62,7 @@ public final class FlightRecorder implements RaftStepper, Part {
     // Owned by the driver thread.
     private final long[] draws = new long[DRAWS_MAX];
     private int drawCount;
+    private @Nullable Bytes stepInput;
     private int remainingBytes;
 
     /** The number of steps recorded in this half, or -1 if the next half will not continue it. */
@@ -105,26 +109,45 @@ public final class FlightRecorder implements RaftStepper, Part {
         };
     }
 
-    @Override
-    public List<Output> step(Raft raft, Input input) {
-        Bytes encoded = disabled ? null : prepare(raft, input);
-        drawCount = 0;
-        List<Output> outputs;
-        try {
-            outputs = raft.step(input);
-        } catch (RuntimeException broken) {
-            // Write at once: the process may halt next, and this is the input that explains why.
-            record(FlightRecorderFormat.BROKEN, encoded, List.of());
-            turn();
-            throw broken;
-        }
-        record(FlightRecorderFormat.STEP, encoded, outputs);
-        return outputs;
+    /** Wraps the core's observer so that every step is recorded. */
+    public Observer recordSteps(Observer next) {
+        return new Observer() {
+            @Override
+            public void stepping(Raft raft, Input input) {
+                next.stepping(raft, input);
+                stepInput = disabled ? null : prepare(raft, input);
+                drawCount = 0;
+            }
+
+            @Override
+            public void stepped(
+                    Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+                record(FlightRecorderFormat.STEP, outputs);
+                next.stepped(raft, input, payloads, outputs);
+            }
+
+            @Override
+            public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
+                interrupt();
+                next.repaired(raft, input, outputs);
+            }
+
+            @Override
+            public void commitIndexRestored(Raft raft, List<Output> outputs) {
+                interrupt();
+                next.commitIndexRestored(raft, outputs);
+            }
+        };
+    }
+
+    /** Writes at once: the process may halt next, and the last input explains why. */
+    public void onStepFailed() {
+        record(FlightRecorderFormat.BROKEN, List.of());
+        turn();
     }
 
     /** The format has no record for a repair, so the next step starts from a copy of the state. */
-    @Override
-    public void interrupt() {
+    private void interrupt() {
         remainingBytes = 0;
         steps = -1;
     }
@@ -157,7 +180,9 @@ public final class FlightRecorder implements RaftStepper, Part {
         }
     }
 
-    private void record(byte kind, @Nullable Bytes input, List<Output> outputs) {
+    private void record(byte kind, List<Output> outputs) {
+        Bytes input = stepInput;
+        stepInput = null;
         if (disabled || input == null) {
             return;
         }
@@ -298,7 +323,7 @@ public final class FlightRecorder implements RaftStepper, Part {
                     idleWake = idle ? wake : null;
                     active = false;
                 }
-                boolean unused = FlightRecorder.this.turn();
+                FlightRecorder.this.turn();
                 return false; // Another turn at once would write a few records at a time.
             }
 

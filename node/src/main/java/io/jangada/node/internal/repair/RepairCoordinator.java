@@ -1,168 +1,102 @@
 package io.jangada.node.internal.repair;
 
-import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.PatchMailbox;
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.protocol.DamagedEntries;
-import io.jangada.node.internal.protocol.ReadmissionGate;
+import io.jangada.node.internal.protocol.Facts;
+import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.wire.RepairCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.node.storage.DamagedEntry;
+import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
+import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Check;
-import io.jangada.raft.Entries;
-import io.jangada.raft.Input;
-import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.System.Logger.Level;
-import java.util.List;
-import java.util.function.Consumer;
-
 /**
- * Decides how a member recovers from damage to its log or from the loss of its state: by a copy
- * from a peer, by a snapshot, by discarding an uncommitted entry, or not at all. Owned by the
- * driver; any thread may read the counts.
+ * Carries out what the protocol decides about a damaged log, and has a lost or damaged state
+ * replaced from a peer. Owned by the driver; any thread may read the counts.
  */
 public final class RepairCoordinator {
-    private static final System.Logger LOG = System.getLogger(RepairCoordinator.class.getName());
-
-    /** Election timeouts without a copy until a leader hands over, and until the first warning. */
-    private static final int HAND_OVER_TIMEOUTS = 3;
-
-    /** Election timeouts until a leader steps down, or a member stops because no copy exists. */
-    private static final int GIVE_UP_TIMEOUTS = 10;
-
-    private static final long WARNING_INTERVAL_NANOS = 30_000_000_000L;
-
+    private final MemberContext<?> member;
+    private final ProtocolRunner runner;
     private final Raft raft;
     private final Journal journal;
-    private final DriverInbox inbox;
-    private final DamagedEntries damaged;
     private final RepairPeers peers;
     private final SnapshotCoordinator snapshots;
-    private final CommitDispatcher<?> dispatcher;
-    private final LogRepairer repairer;
-    private final RepairResponder responder;
+    private final EntryCopier copier;
     private final SnapshotRequester requester;
     private final RepairTurnExchange turns;
     private final StateRepairer state;
-    private final PatchMailbox patches;
-    private final long electionTimeoutNanos;
 
     /** The manifest of a lost snapshot, until the core has been given it or another snapshot. */
     private @Nullable Manifest lostSnapshot;
 
-    private final Stopwatch blockedLeadership = new Stopwatch();
-    private final Stopwatch hopeless = new Stopwatch();
-    private long nextWarningNanos;
-    private boolean warned;
+    /** The index of the last poll's {@link ProtocolOutput.NeedSnapshot}, or 0. */
+    private long neededByLog;
 
-    /** The driver's parts that a repair uses. */
-    public record Collaborators(
-            Raft raft,
-            Journal journal,
-            DriverInbox inbox,
-            DamagedEntries damaged,
-            RepairPeers peers,
-            ReadmissionGate readmission,
+    private volatile int damagedCount;
+    private volatile long foundCount;
+    private volatile long repairedCount;
+
+    public RepairCoordinator(
+            MemberContext<?> member,
+            ProtocolRunner runner,
+            VersionTracker versions,
             SnapshotCoordinator snapshots,
             CommitDispatcher<?> dispatcher,
-            Consumer<Input> step,
-            Consumer<RepairInput> stepRepair,
-            Applier<?> applier,
-            Runnable proposeEmptyEntry) {}
-
-    /** Measures for how long a condition has held without a break. */
-    private static final class Stopwatch {
-        private boolean running;
-        private long startNanos;
-
-        long elapsedNanos(boolean condition, long now) {
-            startNanos = running && condition ? startNanos : now;
-            running = condition;
-            return now - startNanos;
-        }
-    }
-
-    public RepairCoordinator(Collaborators parts, long electionTimeoutNanos) {
-        this.raft = parts.raft;
-        this.journal = parts.journal;
-        this.inbox = parts.inbox;
-        this.damaged = parts.damaged;
-        this.peers = parts.peers;
-        this.snapshots = parts.snapshots;
-        this.dispatcher = parts.dispatcher;
-        this.electionTimeoutNanos = electionTimeoutNanos;
-        long retryNanos = electionTimeoutNanos / 2;
-        this.repairer =
-                new LogRepairer(raft, journal, inbox, damaged, peers, parts.stepRepair, retryNanos);
-        this.responder =
-                new RepairResponder(raft, journal, inbox, damaged, peers, parts.readmission);
-        this.requester = new SnapshotRequester(raft, peers, snapshots, repairer, retryNanos);
-        this.turns = new RepairTurnExchange(peers, electionTimeoutNanos);
-        this.state = new StateRepairer(parts, requester, turns, electionTimeoutNanos);
-        this.patches = parts.applier.patches();
+            Runnable proposeEmptyEntry) {
+        this.member = member;
+        this.runner = runner;
+        this.raft = runner.protocol().core();
+        this.journal = member.journal();
+        this.snapshots = snapshots;
+        this.peers = new RepairPeers(member, runner, versions);
+        this.copier = new EntryCopier(member, runner, peers);
+        this.requester = new SnapshotRequester(member, runner.protocol(), peers, snapshots);
+        this.turns = new RepairTurnExchange(peers, member.electionTimeoutNanos());
+        this.state =
+                new StateRepairer(
+                        member, raft, dispatcher, peers, requester, turns, proposeEmptyEntry);
         this.lostSnapshot = journal.lostSnapshot();
-        journal.recoveredDamage().forEach(damaged::add);
     }
 
     public void onEvent(DriverInbox.RepairEvent event) {
         switch (event) {
             case DriverInbox.EntriesDamaged(long first, long last, String where) ->
-                    onDamaged(first, last, where);
+                    runner.step(new ProtocolInput.DamageFound(first, last, where));
             case DriverInbox.OwnCopyRead(var read, var payloads) ->
-                    repairer.onOwnCopyRead(read, payloads);
-            case DriverInbox.CopiesPersisted(var entries, var payloads, String source) ->
-                    repairer.onPersisted(entries, payloads, source);
+                    runner.step(new ProtocolInput.CopiesRead(read, payloads, "a second read"));
+            case DriverInbox.CopiesPersisted(var entries, var payloads, String source) -> {
+                runner.step(new ProtocolInput.CopiesStored(entries, payloads, source));
+                reviewSuspects();
+            }
             case DriverInbox.FetchedForPeer(var to, var request, var read, var payloads) ->
-                    responder.onFetched(to, request, read, payloads);
+                    copier.onFetched(to, request, read, payloads);
             case DriverInbox.PatchRead(var to, var patch) ->
                     peers.send(to, new RepairMessage.PatchResponse(patch));
             case DriverInbox.PatchRequestChanged() -> {} // The end of this turn sends it.
         }
     }
 
-    private void onDamaged(long first, long last, String where) {
-        damaged.countReport();
-        Status status = raft.status();
-        long from = Math.max(first, status.firstLogIndex());
-        long to = Math.min(last, status.lastLogIndex());
-        boolean continuesKnownDamage = damaged.get(from - 1) != null;
-        boolean isNew = false;
-        for (long index = from; index <= to; index++) {
-            isNew |= damaged.add(new DamagedEntry(index, raft.term(index), true, false, where));
-        }
-        if (isNew && !continuesKnownDamage) {
-            LOG.log(
-                    Level.WARNING,
-                    "log entries %d to %d are damaged (%s); repairing them. Check this member's disk"
-                            .formatted(from, to, where));
-        }
-    }
-
-    /** Handles a repair message. Returns false for any other message. */
-    public boolean tryHandle(ServerId from, Message message, List<Payload> payloads, long now) {
-        if (!RepairCodec.isRepair(message)) {
-            return false;
-        }
-        switch (RepairCodec.decode(payloads)) {
-            case RepairMessage.EntryRequest request ->
-                    responder.onRequest(from, request, !isStateLost());
-            case RepairMessage.EntryResponse response ->
-                    repairer.onResponse(from, message.term(), response);
+    public void onMessage(ServerId from, PeerMessage.Repair message, long now) {
+        PatchMailbox patches = member.applier().patches();
+        switch (message.message()) {
+            case EntryRequest ignored -> runner.step(new ProtocolInput.Received(from, message));
+            case EntryResponse ignored -> runner.step(new ProtocolInput.Received(from, message));
             case RepairMessage.SnapshotRequest(long minIndex) ->
                     peers.send(
                             from,
@@ -175,34 +109,36 @@ public final class RepairCoordinator {
             case RepairMessage.TurnResponse response -> turns.onResponse(from, response);
             case RepairMessage.PatchRequest(var request) -> patches.onRequest(from, request);
             case RepairMessage.PatchResponse(var patch) -> patches.onPatch(patch);
-            case null -> {}
         }
-        return true;
     }
 
-    /** See {@link LogRepairer#takeFromLeader}. */
-    public boolean takeFromLeader(
-            ServerId leader, Message.AppendEntries append, List<Payload> payloads) {
-        return !damaged.isEmpty() && repairer.takeFromLeader(leader, append, payloads);
-    }
-
-    public void onConnected(ServerId peer, long now) {
-        repairer.onConnected(peer, now);
-        update(now); // The peer's first frame may follow in this turn.
-    }
-
-    /** Called after the core has written {@code entries}, which replace any damaged ones. */
-    public void onAppended(Entries entries) {
-        if (!damaged.isEmpty()) {
-            damaged.remove(entries.first(), entries.last());
-            damaged.remove(raft.status().lastLogIndex() + 1, Long.MAX_VALUE);
+    public void execute(ProtocolOutput.Repair output, long now) {
+        switch (output) {
+            case ProtocolOutput.FindCopies(var request) -> copier.find(request);
+            case ProtocolOutput.StoreCopies(var entries, var copies, String source) ->
+                    copier.store(entries, copies, source);
+            case ProtocolOutput.SendCopies(var to, var request) -> copier.send(to, request);
+            case ProtocolOutput.Trust(long upTo) -> {
+                long trusted = journal.trustUpTo(upTo);
+                if (trusted > 0) {
+                    runner.step(new ProtocolInput.SuspectsTrusted(trusted));
+                }
+            }
+            case ProtocolOutput.CompactPast(long index) -> snapshots.compactPast(index, now);
+            case ProtocolOutput.NeedSnapshot(long index) -> neededByLog = index;
+            case ProtocolOutput.GiveUp(String reason) ->
+                    member.inbox().report(new DriverInbox.FatalError(reason, null));
         }
     }
 
     /** Called when a download is durable. The snapshot may take the place of suspect entries. */
     public void onDownloaded(Snapshot snapshot, long now) {
         long index = snapshot.lastIncludedIndex();
-        boolean replacesSuspects = repairer.trustEntriesOf(snapshot);
+        boolean coversSuspects = journal.mayTrustUpTo(index);
+        if (coversSuspects) {
+            runner.step(new ProtocolInput.SuspectsCovered(snapshot));
+        }
+        boolean replacesSuspects = coversSuspects && journal.firstSuspectIndex() > index;
         if (replacesSuspects) {
             snapshots.installer().needSnapshotFor(index);
         }
@@ -215,29 +151,38 @@ public final class RepairCoordinator {
         }
     }
 
-    /** Called when a snapshot has replaced the whole log. */
-    public void onLogReset() {
-        damaged.remove(0, Long.MAX_VALUE);
-    }
-
     /** Called at the end of each turn. */
     public void update(long now) {
-        if (snapshots.strategy().isRebasing()) {
-            return;
+        if (!snapshots.strategy().isRebasing()) {
+            if (lostSnapshot != null) {
+                continueWithoutState(lostSnapshot);
+            }
+            reviewSuspects();
+            neededByLog = 0;
+            if (runner.protocol().isRepairing()) {
+                runner.step(
+                        new ProtocolInput.RepairPolled(
+                                peers.connected(), peers.incapable(), requester.isPromised()));
+            }
+            snapshots.installer().needSnapshotFor(Math.max(neededByLog, state.update(now)));
+            requester.update(now);
         }
-        if (lostSnapshot != null) {
-            continueWithoutState(lostSnapshot);
+        publishCounts();
+    }
+
+    private void reviewSuspects() {
+        if (runner.protocol().isRepairing() || journal.firstSuspectIndex() != Long.MAX_VALUE) {
+            runner.step(new ProtocolInput.SuspectsReviewed(peers.canRepair()));
         }
-        if (!damaged.isEmpty()) {
-            damaged.remove(0, raft.status().firstLogIndex() - 1);
+    }
+
+    public void publishCounts() {
+        DamagedEntries damaged = runner.protocol().damaged();
+        if (damaged.foundCount() > 0) {
+            foundCount = damaged.foundCount();
+            repairedCount = damaged.repairedCount();
+            damagedCount = damaged.count();
         }
-        repairer.update(now, dispatcher.dispatchedIndex());
-        RepairAttempt attempt = repairer.attempt();
-        boolean overdue = attempt != null && now - attempt.startedNanos >= electionTimeoutNanos;
-        long neededByLog = attempt != null && overdue ? workAround(attempt, now) : 0;
-        snapshots.installer().needSnapshotFor(Math.max(neededByLog, state.update(now)));
-        stopIfHopeless(attempt, now);
-        requester.update(now);
     }
 
     /**
@@ -253,79 +198,6 @@ public final class RepairCoordinator {
         }
     }
 
-    /**
-     * Does without a copy that no peer has sent. Returns the index that a peer's snapshot has to
-     * include, or 0 if none is needed.
-     */
-    private long workAround(RepairAttempt attempt, long now) {
-        Status status = raft.status();
-        long index = attempt.entry.index();
-        warnIfDue(attempt, now);
-        if (index <= status.lastApplied()) {
-            snapshots.compactPast(damaged.lastUpTo(status.lastApplied()), now);
-            return 0;
-        }
-        if (status.role() == Standing.LEADER && attempt.isAbsentAtMajority(raft.members())) {
-            repairer.discardIfUncommitted(attempt);
-        }
-        return index > dispatcher.dispatchedIndex() && attempt.isAppliedByPeer() ? index : 0;
-    }
-
-    private void warnIfDue(RepairAttempt attempt, long now) {
-        if (isStuck(attempt, now) && (!warned || now - nextWarningNanos >= 0)) {
-            warned = true;
-            nextWarningNanos = now + WARNING_INTERVAL_NANOS;
-            LOG.log(Level.WARNING, attempt.describe(peers.others()) + "; still asking");
-        }
-    }
-
-    /**
-     * Stops the member once every other member has said that it cannot supply an entry that the
-     * state machine needs. The delay lets the others learn the same from this member.
-     */
-    private void stopIfHopeless(@Nullable RepairAttempt attempt, long now) {
-        long elapsed = hopeless.elapsedNanos(attempt != null && isHopeless(attempt), now);
-        if (attempt != null && elapsed >= GIVE_UP_TIMEOUTS * electionTimeoutNanos) {
-            boolean asked = peers.others().stream().noneMatch(peers::isIncapable);
-            inbox.report(
-                    new DriverInbox.FatalError(
-                            attempt.describe(peers.others())
-                                    + (asked
-                                            ? "; put back an intact file, or restore the cluster"
-                                                    + " from a backup"
-                                            : "; start the member again, so that the leader resends"
-                                                    + " the entry"),
-                            null));
-        }
-    }
-
-    private boolean isHopeless(RepairAttempt attempt) {
-        long index = attempt.entry.index();
-        return index > dispatcher.dispatchedIndex()
-                && (index < journal.firstSuspectIndex() || isBeyondResend(attempt))
-                && !isPrefixLost()
-                && !requester.isPromised()
-                && (index <= raft.status().commitIndex()
-                        || !attempt.isAbsentAtMajority(raft.members()))
-                && peers.others().stream()
-                        .allMatch(peer -> peers.isIncapable(peer) || attempt.cannotHelp(peer));
-    }
-
-    /**
-     * Whether no leader can resend a suspect entry. The configuration may be what is damaged, so
-     * every server that has connected counts too.
-     */
-    private boolean isBeyondResend(RepairAttempt attempt) {
-        return attempt.entry.wasDurable()
-                && !peers.connected().isEmpty()
-                && peers.others().stream().allMatch(attempt::cannotHelp)
-                && peers.connected().stream().allMatch(attempt::cannotHelp);
-    }
-
-    private boolean isStuck(RepairAttempt attempt, long now) {
-        return now - attempt.startedNanos >= HAND_OVER_TIMEOUTS * electionTimeoutNanos;
-    }
-
     private boolean isPrefixLost() {
         Status status = raft.status();
         return status.commitIndex() < status.snapshotIndex();
@@ -335,30 +207,16 @@ public final class RepairCoordinator {
         return snapshots.installer().isStateLost() || isPrefixLost();
     }
 
-    /** Whether this member cannot apply its log until it is repaired. */
-    public boolean isBlocked() {
-        return snapshots.installer().isStateLost()
-                || state.isOutOfService()
-                || damaged.firstAfter(dispatcher.dispatchedIndex()) != null;
+    public Facts.Machine machine() {
+        if (snapshots.installer().isStateLost()) {
+            return Facts.Machine.LOST;
+        }
+        return state.isOutOfService() ? Facts.Machine.OUT_OF_SERVICE : Facts.Machine.USABLE;
     }
 
-    /** Whether another member would make a better leader. */
-    public boolean shouldHandOver(long now) {
-        RepairAttempt attempt = repairer.attempt();
-        return snapshots.installer().isStateLost()
-                || state.isOutOfService()
-                || (attempt != null && isStuck(attempt, now));
-    }
-
-    /** Called at each tick. Returns whether this member has led for too long without a repair. */
-    public boolean checkLeadershipFutile(boolean isLeader, long now) {
-        boolean blocked =
-                isLeader
-                        && isBlocked()
-                        && !requester.isPromised()
-                        && !(state.isHalted() && peers.others().isEmpty());
-        return blockedLeadership.elapsedNanos(blocked, now)
-                >= GIVE_UP_TIMEOUTS * electionTimeoutNanos;
+    /** See {@link ProtocolInput.LeadershipReviewed}. */
+    public boolean isWorthWaiting() {
+        return requester.isPromised() || (state.isHalted() && peers.others().isEmpty());
     }
 
     /** Whether the member refuses requests until its damaged state is replaced. Any thread. */
@@ -378,15 +236,15 @@ public final class RepairCoordinator {
 
     /** The entries that are damaged now. */
     public int damagedCount() {
-        return damaged.count();
+        return damagedCount;
     }
 
     public long foundCount() {
-        return damaged.foundCount();
+        return foundCount;
     }
 
     public long repairedCount() {
-        return repairer.repairedCount();
+        return repairedCount;
     }
 
     /** Whether the member waits for a snapshot that it has asked its peers for. */

@@ -1,15 +1,14 @@
 package io.jangada.node.internal.repair;
 
 import io.jangada.node.Config;
-import io.jangada.node.Frame;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.membership.VersionTracker;
-import io.jangada.node.internal.protocol.ReadmissionGate;
 import io.jangada.node.internal.queue.MessageSender;
-import io.jangada.node.internal.wire.RepairCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 
@@ -22,29 +21,23 @@ import java.util.SortedSet;
  * <p>The messages belong to cluster version 2. A member with a damaged log may be unable to apply
  * the entry that raised the version, so it also sends them if it and the peer allow that version.
  */
-public final class RepairPeers {
+final class RepairPeers {
     private static final int CLUSTER_VERSION = 2;
 
     private final Config config;
     private final Raft raft;
     private final NodeState state;
     private final VersionTracker versions;
-    private final ReadmissionGate readmission;
+    private final ProtocolRunner runner;
     private final MessageSender sender;
 
-    public RepairPeers(
-            Config config,
-            Raft raft,
-            NodeState state,
-            VersionTracker versions,
-            ReadmissionGate readmission,
-            MessageSender sender) {
-        this.config = config;
-        this.raft = raft;
-        this.state = state;
+    RepairPeers(MemberContext<?> member, ProtocolRunner runner, VersionTracker versions) {
+        this.config = member.config();
+        this.raft = runner.protocol().core();
+        this.state = member.applier().state();
         this.versions = versions;
-        this.readmission = readmission;
-        this.sender = sender;
+        this.runner = runner;
+        this.sender = member.sender();
     }
 
     /** The other members of the latest configuration. */
@@ -77,16 +70,16 @@ public final class RepairPeers {
         return !capable().isEmpty() && others().stream().noneMatch(this::isIncapable);
     }
 
-    void send(ServerId to, RepairMessage message) {
-        Frame frame = RepairCodec.encode(config.group(), raft.durableTerm(), message);
-        if (readmission.allows(frame.message())) {
-            sender.send(to, frame.message(), frame.payloads());
-        }
+    SortedSet<ServerId> incapable() {
+        SortedSet<ServerId> incapable = others();
+        incapable.addAll(connected());
+        incapable.removeIf(peer -> !isIncapable(peer));
+        return incapable;
     }
 
-    void send(ServerId to, Message.AppendRejected rejection) {
-        if (readmission.allows(rejection)) {
-            sender.send(to, rejection, List.of());
+    void send(ServerId to, RepairMessage message) {
+        if (!runner.facts().admission().isSilent()) {
+            sender.send(to, new PeerMessage.Repair(raft.durableTerm(), message));
         }
     }
 }

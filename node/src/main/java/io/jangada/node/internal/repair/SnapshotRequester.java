@@ -1,13 +1,14 @@
 package io.jangada.node.internal.repair;
 
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.node.storage.Journal;
 import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +23,10 @@ final class SnapshotRequester {
     /** A peer that leaves this many requests in a row without a promise is passed over. */
     private static final int REQUESTS_MAX = 4;
 
-    private final Raft raft;
+    private final Protocol protocol;
     private final RepairPeers peers;
     private final SnapshotCoordinator snapshots;
-    private final LogRepairer repairer;
+    private final Journal journal;
     private final long retryNanos;
 
     private @Nullable ServerId source;
@@ -46,16 +47,15 @@ final class SnapshotRequester {
     private boolean offered;
 
     SnapshotRequester(
-            Raft raft,
+            MemberContext<?> member,
+            Protocol protocol,
             RepairPeers peers,
-            SnapshotCoordinator snapshots,
-            LogRepairer repairer,
-            long retryNanos) {
-        this.repairer = repairer;
-        this.raft = raft;
+            SnapshotCoordinator snapshots) {
+        this.protocol = protocol;
         this.peers = peers;
         this.snapshots = snapshots;
-        this.retryNanos = retryNanos;
+        this.journal = member.journal();
+        this.retryNanos = member.electionTimeoutNanos() / 2;
     }
 
     /** Whether a peer is preparing or sending the snapshot. Any thread may call this. */
@@ -109,7 +109,7 @@ final class SnapshotRequester {
         if (capable.isEmpty()) {
             return null;
         }
-        ServerId leader = raft.status().leader();
+        ServerId leader = protocol.core().status().leader();
         if (source == null) {
             return leader != null && capable.contains(leader) ? leader : capable.getFirst();
         }
@@ -132,19 +132,9 @@ final class SnapshotRequester {
         requestsLeft = promised ? REQUESTS_MAX : 0;
     }
 
-    /**
-     * A snapshot must not become durable before a term that has committed it, or the member could
-     * restart with it and follow an older leader.
-     */
     private boolean mayDownload(Snapshot offer, long senderTerm) {
-        Status status = raft.status();
-        boolean committedHere =
-                offer.lastIncludedIndex() <= status.commitIndex()
-                        && raft.durableTerm() == status.currentTerm();
-        // The commit index cannot pass a suspect entry, so the sender's term has to do.
-        boolean committedThere =
-                repairer.mayTrustEntriesOf(offer) && raft.durableTerm() >= senderTerm;
-        return offer.lastIncludedIndex() >= snapshots.installer().neededIndex()
-                && (committedHere || committedThere);
+        long index = offer.lastIncludedIndex();
+        return index >= snapshots.installer().neededIndex()
+                && protocol.mayDownload(offer, senderTerm, journal.mayTrustUpTo(index));
     }
 }

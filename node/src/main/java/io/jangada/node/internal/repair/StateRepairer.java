@@ -3,8 +3,9 @@ package io.jangada.node.internal.repair;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.MachineDamage;
+import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.repair.StateReplacement.Stage;
-import io.jangada.node.internal.snapshot.SnapshotCoordinator;
+import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -24,7 +25,7 @@ final class StateRepairer {
     private final Applier<?> applier;
     private final MachineDamage damage;
     private final CommitDispatcher<?> dispatcher;
-    private final SnapshotCoordinator snapshots;
+    private final SnapshotWorker worker;
     private final RepairPeers peers;
     private final Runnable proposeEmptyEntry;
     private final SnapshotRequester requester;
@@ -42,17 +43,21 @@ final class StateRepairer {
     private boolean warnedOfHalt;
 
     StateRepairer(
-            RepairCoordinator.Collaborators parts,
+            MemberContext<?> member,
+            Raft raft,
+            CommitDispatcher<?> dispatcher,
+            RepairPeers peers,
             SnapshotRequester requester,
             RepairTurnExchange turns,
-            long electionTimeoutNanos) {
-        this.raft = parts.raft();
-        this.applier = parts.applier();
+            Runnable proposeEmptyEntry) {
+        long electionTimeoutNanos = member.electionTimeoutNanos();
+        this.raft = raft;
+        this.applier = member.applier();
         this.damage = applier.damage();
-        this.dispatcher = parts.dispatcher();
-        this.snapshots = parts.snapshots();
-        this.peers = parts.peers();
-        this.proposeEmptyEntry = parts.proposeEmptyEntry();
+        this.dispatcher = dispatcher;
+        this.worker = member.snapshotWorker();
+        this.peers = peers;
+        this.proposeEmptyEntry = proposeEmptyEntry;
         this.requester = requester;
         this.turns = turns;
         this.patches = new PatchRequester(applier.patches(), peers, electionTimeoutNanos);
@@ -71,7 +76,7 @@ final class StateRepairer {
         }
         Status status = raft.status();
         long diskFullBefore = diskFullDownloads;
-        diskFullDownloads = snapshots.worker().diskFullDownloads();
+        diskFullDownloads = worker.diskFullDownloads();
         boolean outOfSpace = diskFullDownloads > diskFullBefore;
         replacement.update(
                 new StateReplacement.Facts(
@@ -82,7 +87,7 @@ final class StateRepairer {
                         status.role() == Standing.LEADER,
                         turns.hasTurn(),
                         requester.source(),
-                        snapshots.worker().downloadProgress().bytes(),
+                        worker.downloadProgress().bytes(),
                         outOfSpace),
                 now);
         Stage stage = replacement.stage();

@@ -5,6 +5,7 @@ import io.jangada.node.Image;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
@@ -13,7 +14,6 @@ import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
     private record Running() implements Phase {}
 
     private final Raft raft;
-    private final Consumer<Input> step;
+    private final Consumer<ProtocolInput> step;
     private final SnapshotWorker worker;
     private final Applier<?> applier;
     private final Checkpointer checkpointer;
@@ -58,7 +58,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
             FullSnapshotStrategy whileInMemory,
             long now) {
         this.raft = context.raft();
-        this.step = context.step();
+        this.step = context.protocol();
         this.worker = context.worker();
         this.applier = context.applier();
         this.checkpointer = checkpointer;
@@ -102,27 +102,14 @@ final class CheckpointStrategy implements SnapshotStrategy {
         } else if (machine.isDurable()) {
             transfers.tick(now);
             boolean followerWaits = transfers.isCapturing() || !lostFollowers.isEmpty();
-            if (followerWaits && raft.status().role() == Standing.LEADER) {
-                commitStoredEntries();
+            if (followerWaits) {
+                Position stored = machine.stored();
+                step.accept(new ProtocolInput.MachineStored(stored.index(), stored.term()));
             }
             saver.writeIfDurable();
             requestCheckpointIfNeeded(now);
         } else {
             whileInMemory.tick(now);
-        }
-    }
-
-    /**
-     * Ends a leader's replay without a quorum, because the follower that would complete one may be
-     * waiting for the export. The machine stores only committed entries. A follower must not rely
-     * on that, as its term may be older than the one that committed them.
-     */
-    private void commitStoredEntries() {
-        Position stored = machine.stored();
-        long index = stored.index();
-        if (index > raft.status().commitIndex() && index <= raft.status().lastLogIndex()) {
-            Snapshot proof = new Snapshot(index, stored.term(), raft.members(index));
-            step.accept(new Input.SnapshotReceived(proof));
         }
     }
 
@@ -169,7 +156,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
     public void onWritten(long index) {
         machine.onCheckpointWritten(index);
         if (phase instanceof Rebasing(Snapshot checkpoint)) {
-            step.accept(new Input.SnapshotReceived(checkpoint));
+            step.accept(new ProtocolInput.Core(new Input.SnapshotReceived(checkpoint)));
             phase = new Running();
         }
     }

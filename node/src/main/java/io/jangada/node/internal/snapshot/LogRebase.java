@@ -2,7 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.apply.MachineMismatchException;
-import io.jangada.raft.Entries;
+import io.jangada.node.internal.protocol.SoleVoterRule;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
@@ -19,23 +19,13 @@ import java.util.Set;
  * its log with a checkpoint after both, before it campaigns. Members that join later then get the
  * machine's state as a snapshot, since no log leads to it.
  */
-public final class LogRebase {
+final class LogRebase {
     private LogRebase() {}
-
-    /**
-     * Whether a new cluster was forced and has not run yet. Its configuration is the first entry of
-     * a term, which otherwise is a leader's no-op.
-     */
-    public static boolean endsWithForcedConfiguration(Entries log, long prevTerm) {
-        long last = log.last();
-        return log.configurations().containsKey(last)
-                && log.term(last) > (last == log.first() ? prevTerm : log.term(last - 1));
-    }
 
     /**
      * Returns the checkpoint that must replace the log, or null if the log stays.
      *
-     * @param forced see {@link #endsWithForcedConfiguration}
+     * @param forced see {@link SoleVoterRule#endsWithForcedConfiguration}
      * @throws MachineMismatchException if a sole member cannot have applied {@code stored}
      */
     static @Nullable Snapshot plan(Position stored, Raft raft, boolean forced) {

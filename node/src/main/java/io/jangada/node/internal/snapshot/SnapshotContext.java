@@ -2,6 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.Config;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.storage.Journal;
 import io.jangada.raft.Input;
 import io.jangada.raft.Raft;
@@ -12,12 +13,17 @@ import java.util.function.Consumer;
  * The parts of a member that its snapshot code works with on the Raft thread.
  *
  * @param raft the core, only to be read
- * @param step steps the core and executes the outputs, which may call the snapshot code again
+ * @param protocol steps the protocol and executes the outputs, which may call the snapshot code
+ *     again
  */
 public record SnapshotContext(
         Config config,
         Raft raft,
-        Consumer<Input> step,
+        Consumer<ProtocolInput> protocol,
         Journal journal,
         SnapshotWorker worker,
-        Applier<?> applier) {}
+        Applier<?> applier) {
+    Consumer<Input> step() {
+        return input -> protocol.accept(new ProtocolInput.Core(input));
+    }
+}

@@ -81,10 +81,6 @@ public final class SnapshotCoordinator {
         return strategy;
     }
 
-    public SnapshotWorker worker() {
-        return worker;
-    }
-
     /**
      * Requests a snapshot if a peer, the disk's use, or the age or damage of the last calls for
      * one.

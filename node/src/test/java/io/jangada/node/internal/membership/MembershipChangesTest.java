@@ -32,8 +32,8 @@ class MembershipChangesTest {
         return new MembershipChanges(boot, TIMEOUT, (_, message) -> sent.add(message));
     }
 
-    private boolean request(MembershipChanges leader, long token) {
-        return leader.tryHandle(
+    private void request(MembershipChanges leader, long token) {
+        leader.onRequest(
                 OTHER, new Message.ChangeMembers(1, token, CURRENT, NEXT), 0, true, stepped::add);
     }
 
@@ -50,8 +50,7 @@ class MembershipChangesTest {
     }
 
     private static void respond(MembershipChanges follower, long token, Refusal why) {
-        follower.tryHandle(
-                LEADER, new Message.ChangeMembersReply(1, token, why), 0, false, _ -> {});
+        follower.onResponse(new Message.ChangeMembersReply(1, token, why));
     }
 
     private long token() {
@@ -65,7 +64,7 @@ class MembershipChangesTest {
     @Test
     void executesDuplicateRequestOnceAndRepeatsResponse() {
         MembershipChanges leader = boot(70);
-        assertThat(request(leader, 5)).isTrue();
+        request(leader, 5);
         request(leader, 5);
         assertThat(stepped).hasSize(1);
         assertThat(sent).isEmpty();

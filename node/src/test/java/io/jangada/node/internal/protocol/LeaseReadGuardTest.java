@@ -6,25 +6,18 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.logging.Logger;
 
 /** Member 1 has an election timeout of 1000 ms. */
 class LeaseReadGuardTest {
-    private static final Logger LOG = Logger.getLogger(LeaseReadGuard.class.getName());
     private static final String MEMBER = "lease reads fall back to ReadIndex: member ";
 
     private final TreeMap<ServerId, Long> reportedTimeouts = new TreeMap<>();
-    private final LeaseReadGuard guard =
-            new LeaseReadGuard(
-                    Settings.of(100, 1000),
-                    peer -> reportedTimeouts.getOrDefault(peer, Long.MAX_VALUE));
+    private final LeaseReadGuard guard = new LeaseReadGuard(Settings.of(100, 1000));
     private final Members three = Members.of(id(1), id(2), id(3));
     private final List<String> lines = new ArrayList<>();
 
@@ -32,43 +25,34 @@ class LeaseReadGuardTest {
         return new ServerId(value);
     }
 
-    @BeforeEach
-    void captureLog() {
-        LOG.setFilter(line -> {
-            lines.add(line.getLevel() + " " + line.getMessage());
-            return false;
-        });
-    }
-
-    @AfterEach
-    void releaseLog() {
-        LOG.setFilter(null);
+    private boolean check(Members members) {
+        return guard.checkLeaseSafe(members, reportedTimeouts, lines::add);
     }
 
     @Test
     void acceptsUnheardVotersAndLongerTimeouts() {
         reportedTimeouts.put(id(2), 1000L);
-        assertThat(guard.checkLeaseSafe(three)).isTrue();
+        assertThat(check(three)).isTrue();
         reportedTimeouts.put(id(2), 5000L);
-        assertThat(guard.checkLeaseSafe(three)).isTrue();
+        assertThat(check(three)).isTrue();
         assertThat(lines).isEmpty();
     }
 
     @Test
     void warnsOncePerChange() {
         reportedTimeouts.put(id(2), 999L);
-        assertThat(guard.checkLeaseSafe(three)).isFalse();
-        assertThat(guard.checkLeaseSafe(three)).isFalse();
+        assertThat(check(three)).isFalse();
+        assertThat(check(three)).isFalse();
         reportedTimeouts.put(id(3), 0L);
-        assertThat(guard.checkLeaseSafe(three)).isFalse();
-        assertThat(guard.checkLeaseSafe(three)).isFalse();
+        assertThat(check(three)).isFalse();
+        assertThat(check(three)).isFalse();
         reportedTimeouts.clear();
-        assertThat(guard.checkLeaseSafe(three)).isTrue();
+        assertThat(check(three)).isTrue();
         reportedTimeouts.put(id(2), 999L);
-        assertThat(guard.checkLeaseSafe(three)).isFalse();
+        assertThat(check(three)).isFalse();
 
-        String shorter = "WARNING " + MEMBER + "2 has an election timeout of 999 ms";
-        String none = "WARNING " + MEMBER + "3 does not report its election timeout";
+        String shorter = MEMBER + "2 has an election timeout of 999 ms";
+        String none = MEMBER + "3 does not report its election timeout";
         String own = ", and this member has 1000 ms; give all members the same election timeout";
         assertThat(lines)
                 .containsExactly(
@@ -81,13 +65,13 @@ class LeaseReadGuardTest {
     void checksAllVotersButNoLearners() {
         reportedTimeouts.put(id(4), 500L);
         Members learning = three.withLearner(id(4));
-        assertThat(guard.checkLeaseSafe(learning)).isTrue();
-        assertThat(guard.checkLeaseSafe(learning.promote(id(4)))).isFalse();
+        assertThat(check(learning)).isTrue();
+        assertThat(check(learning.promote(id(4)))).isFalse();
 
         reportedTimeouts.put(id(3), 500L);
         Members next = Members.of(id(1), id(2), id(5));
-        assertThat(guard.checkLeaseSafe(next)).isTrue();
+        assertThat(check(next)).isTrue();
         Members joint = new Members(next.voters(), three.voters(), next.learners());
-        assertThat(guard.checkLeaseSafe(joint)).isFalse();
+        assertThat(check(joint)).isFalse();
     }
 }

@@ -6,6 +6,7 @@ import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
 import io.jangada.node.VirtualCluster;
 import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -60,8 +61,14 @@ class TermValidatorTest {
     @Test
     void ignoresVoteRequestInTermZero() {
         Message request = new Message.RequestVote(0, 0, 0, true);
-        assertThat(TermValidator.isPlausible(request, 0)).isFalse();
-        assertThat(TermValidator.isPlausible(new Message.RequestVote(1, 0, 0, true), 0)).isTrue();
+        assertThat(TermValidator.isPlausible(new PeerMessage.Core(request, List.of()), 0))
+                .isFalse();
+        assertThat(
+                        TermValidator.isPlausible(
+                                new PeerMessage.Core(
+                                        new Message.RequestVote(1, 0, 0, true), List.of()),
+                                0))
+                .isTrue();
 
         for (VirtualMember member : world.all()) {
             send(member, request);

@@ -1,10 +1,11 @@
-package io.jangada.node.internal.repair;
+package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.storage.DamagedEntry;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.StringJoiner;
@@ -13,15 +14,13 @@ import java.util.TreeSet;
 
 /** The search for an intact copy of one entry: what each peer has said about it so far. */
 final class RepairAttempt {
-    final DamagedEntry entry;
-    final long startedNanos;
+    DamagedEntry entry;
     private final TreeMap<ServerId, Response> responses = new TreeMap<>();
 
     private record Response(Availability availability, long durableTerm) {}
 
-    RepairAttempt(DamagedEntry entry, long now) {
+    RepairAttempt(DamagedEntry entry) {
         this.entry = entry;
-        this.startedNanos = now;
     }
 
     void onResponse(ServerId from, Availability availability, long durableTerm) {
@@ -81,5 +80,18 @@ final class RepairAttempt {
         }
         return "log entry %d of term %d is damaged (%s), and no intact copy was found (%s)"
                 .formatted(entry.index(), entry.term(), entry.where(), others);
+    }
+
+    void transcribe(StateCodec codec) {
+        entry = DamagedEntries.transcribe(codec, entry);
+        List<Long> ids = responses.keySet().stream().map(ServerId::value).toList();
+        for (long id : codec.list(ids, 0L, codec::number)) {
+            ServerId peer = new ServerId(id);
+            Response said = responses.getOrDefault(peer, new Response(Availability.UNKNOWN, 0));
+            onResponse(
+                    peer,
+                    codec.choice(said.availability, Availability.values()),
+                    codec.number(said.durableTerm));
+        }
     }
 }

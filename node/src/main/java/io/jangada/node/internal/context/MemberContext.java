@@ -1,0 +1,48 @@
+package io.jangada.node.internal.context;
+
+import io.jangada.node.Clock;
+import io.jangada.node.Config;
+import io.jangada.node.Stop;
+import io.jangada.node.Transport;
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.protocol.ProtocolSettings;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.MessageSender;
+import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.snapshot.SnapshotWorker;
+import io.jangada.node.storage.Journal;
+
+/**
+ * The ports, queues and workers of one member, which the parts of its driver share.
+ *
+ * @param boot the random id of this start
+ * @param shortcuts see {@link ProtocolSettings#shortcuts}; it also enables progress reports
+ */
+public record MemberContext<R>(
+        Config config,
+        long boot,
+        boolean shortcuts,
+        Clock clock,
+        Journal journal,
+        Transport transport,
+        MessageSender sender,
+        DriverInbox inbox,
+        PendingProposals<R> proposals,
+        PendingReads reads,
+        Applier<R> applier,
+        SnapshotWorker snapshotWorker,
+        Stop stop) {
+    public long electionTimeoutNanos() {
+        return config.core().electionTimeoutMin();
+    }
+
+    /** Whether the log or a durable state machine lacks disk space. Any thread. */
+    public boolean isDiskFull() {
+        return journal.isDiskFull() || applier.isDiskFull();
+    }
+
+    public void requestTurn() {
+        inbox.report(new DriverInbox.TurnRequested());
+    }
+}

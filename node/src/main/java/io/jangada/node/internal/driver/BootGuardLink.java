@@ -1,0 +1,107 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.FoundingGuard;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.protocol.Admission;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.Raft;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.UncheckedIOException;
+import java.util.Set;
+
+/**
+ * Tells the transport's {@link BootGuard} about the log and the configuration, and reads its
+ * verdict for the protocol. Without a guard the directory counts as accepted. Owned by the driver.
+ */
+final class BootGuardLink {
+    private final @Nullable BootGuard guard;
+    private final Raft raft;
+    private @Nullable Members committed;
+
+    BootGuardLink(@Nullable BootGuard guard, Raft raft) {
+        this.guard = guard;
+        this.raft = raft;
+        onReconfigured(raft.members());
+        update(raft.status());
+    }
+
+    Admission admission() {
+        if (guard == null) {
+            return Admission.ACCEPTED;
+        }
+        FoundingGuard founding = guard.founding();
+        Admission.Founding stage =
+                founding.isAsking() || founding.isRefused()
+                        ? Admission.Founding.SILENT
+                        : founding.allows(new Message.PreVote(1, 0, 0))
+                                ? Admission.Founding.OPEN
+                                : Admission.Founding.JOIN_ONLY;
+        return new Admission(guard.isRefused(), guard.catchUpPosition(), stage);
+    }
+
+    /** Whether this member's directory is refused. Any thread. */
+    boolean isRefused() {
+        return guard != null && guard.isRefused();
+    }
+
+    /** The founders that this member has found absent; none unless the cluster is new. */
+    Set<ServerId> absentFounders() {
+        return guard != null && guard.founding().isNewCluster()
+                ? guard.founding().absentFounders()
+                : Set.of();
+    }
+
+    /** Records that a member holds the initial cluster version. May wait for the disk, once. */
+    void onVersionHeld() {
+        try {
+            if (guard != null) {
+                guard.founding().onVersionHeld();
+            }
+        } catch (UncheckedIOException ignored) {
+            // The driver finds it in diskFailure, and stops the member.
+        }
+    }
+
+    /** The failure of a write of the guard, which stops the member; null if there was none. */
+    @Nullable UncheckedIOException diskFailure() {
+        return guard == null ? null : guard.diskFailure();
+    }
+
+    /** Records that the leader has found acknowledged entries missing. Waits for the disk. */
+    void onEntriesLost() {
+        if (guard != null) {
+            guard.markRefused();
+        }
+    }
+
+    /** Called when a configuration takes effect, before its entry is sent to any follower. */
+    void onReconfigured(Members latest) {
+        if (guard != null) {
+            guard.updateLatest(latest);
+        }
+    }
+
+    /** Called after each turn of the driver. */
+    void update(Status status) {
+        if (guard == null) {
+            return;
+        }
+        guard.updateStatus(status.lastLogIndex() == 0, status.role() == Standing.LEADER);
+        guard.updateLeaderKnown(status.leader() != null);
+        long index = status.commitIndex();
+        if (index >= status.snapshotIndex()) { // otherwise the snapshot is lost
+            Members members = raft.members(index);
+            if (!members.equals(committed)) {
+                committed = members;
+                guard.updateCommitted(members, new LogPosition(index, raft.term(index)));
+            }
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.jangada.node.internal.proposal;
+
+import io.jangada.node.Config;
+import io.jangada.node.Outcome;
+import io.jangada.node.Reason;
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.context.KnownLeader;
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.queue.AdaptiveProposalLimit;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.ForwardWindow;
+import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.session.SessionExpirer;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Sizes;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Decides when commands enter the protocol: this member's own, those that followers forward, and
+ * the leader's node commands. Owned by the driver.
+ */
+public final class ProposalCoordinator<R> {
+    private final MemberContext<R> member;
+    private final ProtocolRunner runner;
+    private final KnownLeader leader;
+    private final Journal journal;
+    private final Applier<R> applier;
+    private final PendingProposals<R> proposals;
+    private final ProposalBatcher batcher = new ProposalBatcher();
+    private final ProposalForwarder<R> forwarder;
+    private final ForwardTimeout forwardTimeout;
+    private final AdaptiveProposalLimit proposalLimit;
+    private final SessionExpirer sessionExpirer;
+
+    public ProposalCoordinator(MemberContext<R> member, ProtocolRunner runner) {
+        Config config = member.config();
+        this.member = member;
+        this.runner = runner;
+        this.leader = runner.leader();
+        this.journal = member.journal();
+        this.applier = member.applier();
+        this.proposals = member.proposals();
+        this.forwarder =
+                new ProposalForwarder<>(
+                        config,
+                        member.boot(),
+                        proposals,
+                        new FragmentSender(
+                                config.core(), journal, applier.entries()::assembledBytes),
+                        new ForwardWindow(journal.queueBytesMax()));
+        this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
+        this.proposalLimit =
+                new AdaptiveProposalLimit(
+                        config.proposalsMax(),
+                        config.proposalWaitMax(),
+                        config.core().appendBytesMax());
+        this.sessionExpirer =
+                new SessionExpirer(
+                        applier.state().sessions(), journal.payloadBytesMax() - ProposalId.BYTES);
+    }
+
+    public ProposalBatcher batcher() {
+        return batcher;
+    }
+
+    public ProposalForwarder<R> forwarder() {
+        return forwarder;
+    }
+
+    /** Releases a batch if one is due. {@code receive} takes the forwards that were held for it. */
+    public boolean dispatch(long now, boolean ticked, Consumer<DriverInbox.FrameReceived> receive) {
+        if (ticked
+                && forwardTimeout.checkExpired(
+                        now, hasForwardedProposals(), proposals.appliedSequence())) {
+            forwarder.resendNewest();
+        }
+        forwarder.collect();
+        boolean due =
+                batcher.checkDue(now, forwarder.unsentCount(), forwarder.newestProposedAt(now));
+        boolean proposed = due && propose(now, receive);
+        proposals.setWakeThreshold(batcher.armTimer(now));
+        return proposed;
+    }
+
+    /** Whether a proposal of this member was forwarded to another member and is not applied yet. */
+    private boolean hasForwardedProposals() {
+        return leader.id() != null
+                && !leader.isSelf()
+                && proposals.pending() > forwarder.unsentCount();
+    }
+
+    private boolean propose(long now, Consumer<DriverInbox.FrameReceived> receive) {
+        long lingerNanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
+        // A follower lingers half as long, because its batch lingers again at the leader.
+        List<DriverInbox.FrameReceived> forwards =
+                batcher.release(now, leader.isSelf() ? lingerNanos : lingerNanos / 2);
+        forwards.forEach(receive);
+        return forwarder.sendBatches(
+                        now,
+                        () -> leader.id() != null && !journal.full() && leavesRoomForForwards(),
+                        this::step)
+                || !forwards.isEmpty();
+    }
+
+    /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
+    private boolean leavesRoomForForwards() {
+        return journal.queuedBytes()
+                        <= Math.max(ForwardWindow.BYTES_MIN, journal.queueBytesMax() / 2)
+                || !leader.isSelf();
+    }
+
+    /** Clients cannot use their sessions while the disk is full, so that time is not idle time. */
+    public void expireSessions(long now) {
+        if (member.isDiskFull()) {
+            sessionExpirer.restartTimers();
+        } else if (leader.isSelfAndCaughtUp(applier.lastApplied())) {
+            sessionExpirer.expireIdle(now, expiry -> proposeNodeCommand(EntryCodec.encode(expiry)));
+        }
+    }
+
+    /** Appends a node command to the leader's log. Returns false if that is not possible now. */
+    public boolean proposeNodeCommand(Payload payload) {
+        Raft raft = runner.protocol().core();
+        long before = raft.status().lastLogIndex();
+        if (!journal.full()) {
+            step(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
+        }
+        return raft.status().lastLogIndex() > before;
+    }
+
+    public void proposeEmptyEntry() {
+        proposeNodeCommand(EntryCodec.emptyEntry(member.config().self(), member.boot()));
+    }
+
+    private void step(Input proposal, List<Payload> commands) {
+        runner.step(new ProtocolInput.Core(proposal, commands));
+    }
+
+    /**
+     * Checks forwarded payloads. One that is malformed or too large for the WAL would stop every
+     * member if it were appended. Dropping at a full disk queue is safe, since the sender retries.
+     */
+    public boolean admitsForward(List<Payload> forwarded) {
+        return !journal.full()
+                && forwarded.stream()
+                        .allMatch(payload ->
+                                EntryCodec.isForwardable(payload)
+                                        && payload.size() <= journal.payloadBytesMax());
+    }
+
+    /** Also called when the same leader starts a new term, which may lose proposals too. */
+    public void onLeaderChanged() {
+        sessionExpirer.restartTimers();
+        forwarder.unblock();
+        if (leader.id() != null) {
+            forwarder.resendAll();
+        }
+    }
+
+    /** Fails the proposals that are overdue, and adapts their limit. */
+    public void tick(long now, long commitIndex) {
+        forwarder.expire(now);
+        proposals.failUndelivered(now, Reason.TIMED_OUT);
+        proposalLimit.observeApplier(now, commitIndex, applier.lastApplied());
+        proposals.updateLimit(now, proposalLimit);
+    }
+
+    public void stop() {
+        Outcome<R> refused = new Outcome.Refused<>(Reason.STOPPED);
+        proposals.stop().forEach(pending -> pending.future.complete(refused));
+        proposals.failUndelivered(Long.MAX_VALUE, Reason.STOPPED);
+    }
+}

@@ -1,0 +1,27 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.node.boot.LogPosition;
+
+/**
+ * What the peers have decided about this member's data directory.
+ *
+ * @param refused whether the directory waits for a re-admission
+ * @param catchUp the entry that the log must hold before this member votes
+ */
+public record Admission(boolean refused, LogPosition catchUp, Founding founding) {
+    public static final Admission ACCEPTED = new Admission(false, LogPosition.START, Founding.OPEN);
+
+    /** What a directory may do while it is empty. */
+    public enum Founding {
+        OPEN,
+        /** Another founder has data, so no member with an empty log may be elected. */
+        JOIN_ONLY,
+        /** A founder has yet to answer, or a peer objects. */
+        SILENT
+    }
+
+    /** Whether the member exchanges no messages at all. */
+    public boolean isSilent() {
+        return refused || founding == Founding.SILENT;
+    }
+}

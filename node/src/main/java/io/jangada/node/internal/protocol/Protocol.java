@@ -1,0 +1,341 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
+import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Check;
+import io.jangada.raft.Input;
+import io.jangada.raft.Message;
+import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Start;
+import io.jangada.raft.Status;
+
+import java.util.List;
+
+/**
+ * One member's protocol: the Raft core with fast failover, lease reads, re-admission, founding and
+ * the repair of the log. The same state, facts, input and random timeouts always give the same
+ * outputs. Only {@link #step} changes the state. Not thread-safe.
+ */
+public final class Protocol {
+    /** Whether the {@link SoleVoterRule} has yet to be applied after a start. */
+    private enum Startup {
+        ORDINARY,
+        FORCED,
+        DONE
+    }
+
+    private final Raft raft;
+    private final ProtocolState state;
+    private final LeaseReadGuard leaseGuard;
+    private final LogRepairRules repairs;
+    private final CopySearch search;
+    private Startup startup = Startup.DONE;
+
+    private Protocol(Raft raft, ProtocolSettings settings) {
+        this.raft = raft;
+        this.state = new ProtocolState(raft, settings);
+        this.leaseGuard = new LeaseReadGuard(settings.core());
+        this.repairs = new LogRepairRules(state);
+        this.search = new CopySearch(state);
+    }
+
+    /** Creates a follower from its recovered state. Its timers run from its first step. */
+    public static Protocol start(Start start, ProtocolSettings settings) {
+        if (!settings.shortcuts()) {
+            return new Protocol(
+                    new Raft(start, settings.core(), settings.timeouts(), settings.probes()),
+                    settings);
+        }
+        Raft raft =
+                Raft.withShortcuts(start, settings.core(), settings.timeouts(), settings.probes());
+        raft.disableAutomaticPromotion();
+        Protocol protocol = new Protocol(raft, settings);
+        boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
+        protocol.startup = forced ? Startup.FORCED : Startup.ORDINARY;
+        return protocol;
+    }
+
+    /** Processes one input, and returns the outputs. It throws what {@link Raft#step} throws. */
+    public List<ProtocolOutput> step(Facts facts, ProtocolInput input) {
+        state.beginStep(facts);
+        switch (input) {
+            case ProtocolInput.TurnStarted(boolean tick) -> onTurnStarted(tick);
+            case ProtocolInput.Core(var core, var payloads) -> onCoreInput(core, payloads);
+            case ProtocolInput.Received(var from, var message) -> onReceived(from, message);
+            case ProtocolInput.LeaseRead read -> onLeaseRead(read);
+            case ProtocolInput.TimersPolled() -> campaignIfDue();
+            case ProtocolInput.TimerExpired(var timer) -> {
+                state.timers.expire(timer);
+                campaignIfDue();
+            }
+            case ProtocolInput.ConnectionClosed(var peer) -> {
+                if (peer.equals(raft.status().leader())) {
+                    state.failover.onConnectionClosed(peer, raft.members());
+                }
+                state.step(new Input.Lost(peer));
+            }
+            case ProtocolInput.ConnectionAccepted(var peer) -> {
+                state.failover.onConnectionAccepted(peer);
+                search.onConnected(peer);
+            }
+            case ProtocolInput.ApplierPolled() ->
+                    state.campaigns.releaseTimeoutNow(state.isCaughtUp(), state::emit);
+            case ProtocolInput.LeadershipReviewed review -> reviewLeadership(review);
+            case ProtocolInput.CommitRestored(long index) -> {
+                if (!facts.rebasing() && !isBlocked(facts)) {
+                    state.restoreCommitIndex(index);
+                }
+            }
+            case ProtocolInput.MachineStored(long index, long term) -> commitStored(index, term);
+            case ProtocolInput.Started(var damaged) -> damaged.forEach(state.damaged::add);
+            case ProtocolInput.Repair repair -> onRepairInput(repair);
+        }
+        return state.finishStep();
+    }
+
+    private void onTurnStarted(boolean tick) {
+        if (tick && !holdsElectionTimer(state.facts)) {
+            state.step(new Input.Tick(state.facts.now()));
+        }
+        if (!state.mayVote() && state.isLeader()) {
+            state.step(new Input.QuorumSilent());
+        }
+    }
+
+    private void onCoreInput(Input input, List<Payload> payloads) {
+        Check.that(
+                !(input instanceof Input.Receive)
+                        && !(input instanceof Input.Read read && read.lease()),
+                "messages and lease reads must pass the protocol's rules");
+        boolean timer = input instanceof Input.Tick || input instanceof Input.ElectionElapsed;
+        if (!timer || !holdsElectionTimer(state.facts)) {
+            state.step(input, payloads);
+        }
+    }
+
+    private void onReceived(ServerId from, PeerMessage message) {
+        if (!accepts(state.facts, message)) {
+            return;
+        }
+        if (message instanceof PeerMessage.Plain plain) {
+            onCoreMessage(from, plain);
+        } else if (message instanceof PeerMessage.Repair(long term, var repair)) {
+            if (repair instanceof EntryRequest request) {
+                repairs.onRequest(from, request);
+            } else if (repair instanceof EntryResponse response) {
+                repairs.onResponse(from, response);
+                search.onResponse(from, term, response);
+            }
+        }
+    }
+
+    private void onCoreMessage(ServerId from, PeerMessage.Plain received) {
+        Message message = state.readmission.sanitize(state.facts.admission(), received.message());
+        if (state.settings.readmits() && state.readmission.revealsLostEntries(from, message)) {
+            state.step(new Input.Lost(from));
+        }
+        boolean passes =
+                switch (message) {
+                    case Message.AppendEntries append ->
+                            !repairs.takeFromLeader(from, append, received.payloads());
+                    case Message.TimeoutNow(long term) -> admitTimeoutNow(from, term);
+                    default -> !state.failover.shouldDrop(message);
+                };
+        if (passes) {
+            state.failover.onReceived(from, received);
+            state.step(new Input.Receive(from, message), received.payloads());
+        }
+    }
+
+    private boolean admitTimeoutNow(ServerId from, long term) {
+        if (canLead() && !state.isCaughtUp()) {
+            state.campaigns.holdTimeoutNow(from, term);
+            return false;
+        }
+        return canLead();
+    }
+
+    /** A leader needs disk space for its first entry; without it, it could not even serve reads. */
+    private boolean canLead() {
+        return !state.facts.diskFull() && !isBlocked(state.facts);
+    }
+
+    private void campaignIfDue() {
+        if (holdsElectionTimer(state.facts)) {
+            return;
+        }
+        state.failover.poll(state.mayVote() && !state.facts.diskSlow() && canLead(), state::step);
+        if (startup != Startup.DONE
+                && SoleVoterRule.mayCampaignAtOnce(raft, startup == Startup.FORCED)) {
+            state.step(new Input.ElectionElapsed());
+        }
+        startup = Startup.DONE;
+    }
+
+    private void onLeaseRead(ProtocolInput.LeaseRead read) {
+        state.waiver.onLeaseRead(read.ticket());
+        boolean lease =
+                state.isLeader()
+                        && leaseGuard.checkLeaseSafe(
+                                raft.members(), read.timeoutsMillis(), state::warn)
+                        && state.waiver.isLeaseUsable();
+        if (lease) {
+            state.step(new Input.Tick(read.now()));
+        }
+        state.step(new Input.Read(read.ticket(), lease));
+    }
+
+    private void reviewLeadership(ProtocolInput.LeadershipReviewed review) {
+        if (raft.status().leader() != null) {
+            // A pre-vote that waited for the disk may have left since the leader became known.
+            state.campaigns.onLeaderKnown();
+        }
+        boolean blocked = isBlocked(state.facts) && state.isLeader() && !review.worthWaiting();
+        if (state.timers.checkLasted(RuleTimer.BLOCKED_LEADERSHIP, blocked, search.giveUpNanos())
+                || review.diskStalled()) {
+            state.step(new Input.QuorumSilent()); // The core steps down as if it had no quorum.
+        }
+    }
+
+    /**
+     * Ends a leader's replay without a quorum, because the follower that would complete one may be
+     * waiting for the export. The machine stores only committed entries. A follower must not rely
+     * on that, as its term may be older than the one that committed them.
+     */
+    private void commitStored(long index, long term) {
+        Status status = raft.status();
+        if (state.isLeader() && index > status.commitIndex() && index <= status.lastLogIndex()) {
+            state.step(new Input.SnapshotReceived(new Snapshot(index, term, raft.members(index))));
+        }
+    }
+
+    private void onRepairInput(ProtocolInput.Repair input) {
+        switch (input) {
+            case ProtocolInput.DamageFound(long first, long last, String where) ->
+                    repairs.onDamaged(first, last, where);
+            case ProtocolInput.CopiesRead(var entries, var payloads, String source) ->
+                    repairs.store(entries, payloads, source);
+            case ProtocolInput.CopiesStored(var entries, var payloads, String source) ->
+                    repairs.onPersisted(entries, payloads, source);
+            case ProtocolInput.SuspectsReviewed(boolean canRepair) ->
+                    repairs.trustWhatIsKnown(canRepair);
+            case ProtocolInput.SuspectsCovered(var snapshot) -> repairs.trustEntriesOf(snapshot);
+            case ProtocolInput.SuspectsTrusted(long index) ->
+                    state.repair(new RepairInput.Trusted(index));
+            case ProtocolInput.RepairPolled peers -> search.poll(peers, repairs.isStoring());
+        }
+    }
+
+    /** Whether any part of the member may act on a message. Progress reports change no term. */
+    public boolean accepts(Facts facts, PeerMessage message) {
+        return state.readmission.allows(facts.admission(), message)
+                && (message instanceof PeerMessage.Progress
+                        || (!facts.rebasing()
+                                && TermValidator.isPlausible(message, raft.durableTerm())));
+    }
+
+    /** Whether this member may vote, campaign and lead. */
+    public boolean mayVote(Facts facts) {
+        return state.readmission.mayVote(facts.admission());
+    }
+
+    /** Whether this member cannot apply its log until it is repaired. */
+    public boolean isBlocked(Facts facts) {
+        return facts.machine() != Facts.Machine.USABLE
+                || state.damaged.firstAfter(facts.dispatchedIndex()) != null;
+    }
+
+    /** Whether damage makes another member the better leader. */
+    public boolean shouldHandOver(Facts facts) {
+        return facts.machine() != Facts.Machine.USABLE
+                || (!repairs.isStoring() && search.isStuck());
+    }
+
+    /** Whether a {@link ProtocolInput.RepairPolled} has anything to do. */
+    public boolean isRepairing() {
+        return !state.damaged.isEmpty() || search.isActive();
+    }
+
+    /**
+     * Whether a snapshot may be downloaded for a repair. It must not become durable before a term
+     * that has committed it, or the member could restart with it and follow an older leader.
+     *
+     * @param coversSuspects see {@link ProtocolInput.SuspectsCovered}
+     */
+    public boolean mayDownload(Snapshot offer, long senderTerm, boolean coversSuspects) {
+        Status status = raft.status();
+        boolean committedHere =
+                offer.lastIncludedIndex() <= status.commitIndex()
+                        && raft.durableTerm() == status.currentTerm();
+        // The commit index cannot pass a suspect entry, so the sender's term has to do.
+        return committedHere
+                || (coversSuspects
+                        && repairs.hasLastEntryOf(offer)
+                        && raft.durableTerm() >= senderTerm);
+    }
+
+    private boolean holdsElectionTimer(Facts facts) {
+        return facts.rebasing() || state.readmission.holdsElectionTimer(facts.admission());
+    }
+
+    /** The time from {@code now} until an election may be due, usual or early. */
+    public long nanosUntilElection(Facts facts, long now) {
+        long early = state.failover.nanosUntilDue() - Math.max(0, state.timers.nanosUntil(now));
+        return holdsElectionTimer(facts)
+                ? Long.MAX_VALUE
+                : Math.min(raft.untilElection(now), early);
+    }
+
+    /** Whether a {@link ProtocolInput.ApplierPolled} has anything to do. */
+    public boolean awaitsApplier() {
+        return state.campaigns.holdsTimeoutNow();
+    }
+
+    public boolean isRunning(RuleTimer timer) {
+        return state.timers.isRunning(timer);
+    }
+
+    /** The core, for reading only. */
+    public Raft core() {
+        return raft;
+    }
+
+    public DamagedEntries damaged() {
+        return state.damaged;
+    }
+
+    /** Returns an independent protocol in the same state, with the same settings. */
+    public Protocol copy() {
+        Protocol copy = decode(raft.copy(), encodeRules(), state.settings);
+        copy.state.timers.copyClock(state.timers);
+        return copy;
+    }
+
+    /** Encodes all state beside the core's. Equal states have equal bytes, whatever the time. */
+    public Bytes encodeRules() {
+        StateCodec codec = new StateCodec();
+        transcribe(codec);
+        return codec.toBytes();
+    }
+
+    /** Takes over {@code core}. The timers of {@code rules} resume at the first step. */
+    public static Protocol decode(Raft core, Bytes rules, ProtocolSettings settings) {
+        Protocol protocol = new Protocol(core, settings);
+        protocol.transcribe(new StateCodec(rules));
+        return protocol;
+    }
+
+    private void transcribe(StateCodec codec) {
+        startup = codec.choice(startup, Startup.values());
+        state.transcribe(codec);
+        leaseGuard.transcribe(codec);
+        repairs.transcribe(codec);
+        search.transcribe(codec);
+    }
+}

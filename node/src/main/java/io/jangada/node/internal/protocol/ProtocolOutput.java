@@ -1,0 +1,50 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Entries;
+import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.ServerId;
+
+import java.util.List;
+
+/** An effect that {@link Protocol#step} asks for. The driver executes them in order. */
+public sealed interface ProtocolOutput {
+    /** An output of the core, other than a message. */
+    record Core(Output output) implements ProtocolOutput {}
+
+    /** The driver attaches the payloads of an AppendEntries. */
+    record Send(ServerId to, PeerMessage message) implements ProtocolOutput {}
+
+    /** A message that was held is to arrive again. */
+    record Redeliver(ServerId from, Message message) implements ProtocolOutput {}
+
+    /** A line for the operator's log. */
+    record Notice(boolean warning, String text) implements ProtocolOutput {}
+
+    /** An effect in the repair of the log. */
+    sealed interface Repair extends ProtocolOutput {}
+
+    /** Look for the entries in memory, or else on disk and at the peers. */
+    record FindCopies(EntryRequest request) implements Repair {}
+
+    /** Write copies of damaged entries, then step {@link ProtocolInput.CopiesStored}. */
+    record StoreCopies(Entries entries, List<Payload> payloads, String source) implements Repair {}
+
+    /** Answer a peer with the entries of {@code request}, which the log holds. */
+    record SendCopies(ServerId to, EntryRequest request) implements Repair {}
+
+    /** End what suspicion the log can, then step {@link ProtocolInput.SuspectsTrusted}. */
+    record Trust(long upTo) implements Repair {}
+
+    /** Drop the log up to an applied entry, once a snapshot includes it. */
+    record CompactPast(long index) implements Repair {}
+
+    /** Obtain a peer's snapshot that includes {@code index}. It holds until the next poll. */
+    record NeedSnapshot(long index) implements Repair {}
+
+    /** Stop the member, because no copy exists. */
+    record GiveUp(String reason) implements Repair {}
+}

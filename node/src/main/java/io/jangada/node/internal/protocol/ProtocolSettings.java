@@ -1,0 +1,36 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.node.Observer;
+import io.jangada.raft.Probes;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+import io.jangada.raft.Timeouts;
+
+import java.util.function.ToIntFunction;
+
+/**
+ * What stays the same while a {@link Protocol} runs.
+ *
+ * @param observer sees each step of the core, and changes nothing
+ * @param priority the election priority of each member
+ * @param payloadBytesMax the largest entry that the log can store
+ * @param shortcuts false to behave like release 0.4.0: without the core's shortcuts, fast failover,
+ *     the campaign gate and the sole voter's early election
+ * @param readmits whether a follower may come back with a shorter log
+ */
+public record ProtocolSettings(
+        Settings core,
+        Timeouts timeouts,
+        Probes probes,
+        Observer observer,
+        ToIntFunction<ServerId> priority,
+        int payloadBytesMax,
+        boolean shortcuts,
+        boolean readmits) {
+    /** Every rule is on, and all members have the same priority. */
+    public static ProtocolSettings shipped(
+            Settings core, Timeouts timeouts, Probes probes, Observer observer) {
+        return new ProtocolSettings(
+                core, timeouts, probes, observer, member -> 0, Integer.MAX_VALUE, true, true);
+    }
+}

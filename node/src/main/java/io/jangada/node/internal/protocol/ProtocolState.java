@@ -1,0 +1,185 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Input;
+import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.Raft;
+import io.jangada.raft.RepairInput;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The state that the protocol's rules share, and their only way to step the core. Each output of
+ * the core passes the rules here before it leaves the protocol.
+ */
+final class ProtocolState {
+    final Raft raft;
+    final ProtocolSettings settings;
+    final RuleTimers timers = new RuleTimers();
+    final DamagedEntries damaged = new DamagedEntries();
+    final LeaderFailureDetector failover;
+    final LeaseWaiver waiver;
+    final ReadmissionGate readmission;
+    final CampaignGate campaigns;
+
+    /** Those of the step in progress. */
+    Facts facts = Facts.healthy(0);
+
+    private @Nullable List<ProtocolOutput> outputs;
+
+    ProtocolState(Raft raft, ProtocolSettings settings) {
+        this.raft = raft;
+        this.settings = settings;
+        this.failover = new LeaderFailureDetector(raft.status().self(), settings, timers);
+        this.waiver = new LeaseWaiver(settings.shortcuts());
+        this.readmission = new ReadmissionGate(raft);
+        this.campaigns = new CampaignGate(settings.core().electionTimeoutMin(), timers);
+    }
+
+    void beginStep(Facts current) {
+        facts = current;
+        timers.advance(current.now());
+        readmission.observe(current.admission());
+    }
+
+    List<ProtocolOutput> finishStep() {
+        List<ProtocolOutput> all = outputs == null ? List.of() : outputs;
+        outputs = null;
+        return all;
+    }
+
+    void step(Input input) {
+        step(input, List.of());
+    }
+
+    void step(Input input, List<Payload> payloads) {
+        settings.observer().stepping(raft, input);
+        List<Output> results = raft.step(input);
+        settings.observer().stepped(raft, input, payloads, results);
+        pass(results, payloads);
+    }
+
+    void repair(RepairInput input) {
+        List<Output> results = raft.repair(input);
+        settings.observer().repaired(raft, input, results);
+        pass(results, List.of());
+    }
+
+    void restoreCommitIndex(long index) {
+        List<Output> results = raft.restoreCommitIndex(index);
+        settings.observer().commitIndexRestored(raft, results);
+        pass(results, List.of());
+    }
+
+    private void pass(List<Output> results, List<Payload> payloads) {
+        for (Output output : results) {
+            if (output instanceof Output.Send(var to, var message)) {
+                sendFromCore(to, message, payloads);
+            } else {
+                observe(output);
+                emit(new ProtocolOutput.Core(output));
+            }
+        }
+    }
+
+    private void observe(Output output) {
+        switch (output) {
+            case Output.ReadReady ready -> waiver.onReadConfirmed(ready.ticket());
+            case Output.Changed changed -> {
+                failover.reset();
+                if (changed.leader() != null) {
+                    campaigns.onLeaderKnown();
+                }
+            }
+            case Output.Append append -> {
+                if (!damaged.isEmpty()) { // The new entries replace any damaged ones.
+                    damaged.remove(append.entries().first(), append.entries().last());
+                    damaged.remove(raft.status().lastLogIndex() + 1, Long.MAX_VALUE);
+                }
+            }
+            case Output.Restore restore when restore.write() > 0 ->
+                    damaged.remove(0, Long.MAX_VALUE);
+            default -> {}
+        }
+    }
+
+    private void sendFromCore(ServerId to, Message message, List<Payload> payloads) {
+        switch (message) {
+            case Message.AppendEntries append ->
+                    emit(new ProtocolOutput.Send(to, new PeerMessage.Core(append, List.of())));
+            case Message.Forward forward ->
+                    emit(new ProtocolOutput.Send(to, new PeerMessage.Core(forward, payloads)));
+            case Message.Heartbeat heartbeat ->
+                    send(to, new PeerMessage.Heartbeat(heartbeat, waiver.isWaiving()));
+            default -> {
+                PeerMessage plain = new PeerMessage.Core(message, List.of());
+                if (readmission.allows(facts.admission(), plain)
+                        && (!(message instanceof Message.PreVote)
+                                || campaigns.admitPreVote(isCaughtUp()))) {
+                    failover.onSent(to, message);
+                    emit(new ProtocolOutput.Send(to, plain));
+                }
+            }
+        }
+    }
+
+    void send(ServerId to, RepairMessage message) {
+        send(to, new PeerMessage.Repair(raft.durableTerm(), message));
+    }
+
+    void send(ServerId to, PeerMessage message) {
+        if (readmission.allows(facts.admission(), message)) {
+            emit(new ProtocolOutput.Send(to, message));
+        }
+    }
+
+    void warn(String text) {
+        emit(new ProtocolOutput.Notice(true, text));
+    }
+
+    void emit(ProtocolOutput output) {
+        if (outputs == null) {
+            outputs = new ArrayList<>();
+        }
+        outputs.add(output);
+    }
+
+    boolean isLeader() {
+        return raft.status().role() == Standing.LEADER;
+    }
+
+    boolean mayVote() {
+        return readmission.mayVote(facts.admission());
+    }
+
+    /** Whether the state machine has applied all that is committed and durable here. */
+    boolean isCaughtUp() {
+        Status status = raft.status();
+        long readyIndex = Math.min(status.commitIndex(), status.durableIndex());
+        return !settings.shortcuts()
+                || (!facts.applyBehind() && facts.appliedIndex() >= readyIndex);
+    }
+
+    boolean isPrefixLost() {
+        Status status = raft.status();
+        return status.commitIndex() < status.snapshotIndex();
+    }
+
+    void transcribe(StateCodec codec) {
+        timers.transcribe(codec);
+        damaged.transcribe(codec);
+        failover.transcribe(codec);
+        waiver.transcribe(codec);
+        readmission.transcribe(codec);
+        campaigns.transcribe(codec);
+    }
+}

@@ -1,0 +1,111 @@
+package io.jangada.node.internal.repair;
+
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.protocol.LogRepairRules;
+import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.wire.RepairMessage.Availability;
+import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
+import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Check;
+import io.jangada.raft.Entries;
+import io.jangada.raft.ServerId;
+
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Reads and writes copies of damaged entries, for this member and its peers. Owned by the driver.
+ */
+final class EntryCopier {
+    /** The payload bytes that one response carries, unless a single entry is larger. */
+    private static final long BATCH_BYTES = 1 << 20;
+
+    private final Journal journal;
+    private final DriverInbox inbox;
+    private final ProtocolRunner runner;
+    private final RepairPeers peers;
+
+    /** Each peer has at most one disk read in flight. */
+    private final TreeSet<ServerId> reading = new TreeSet<>();
+
+    EntryCopier(MemberContext<?> member, ProtocolRunner runner, RepairPeers peers) {
+        this.journal = member.journal();
+        this.inbox = member.inbox();
+        this.runner = runner;
+        this.peers = peers;
+    }
+
+    /** The entry cache or the page cache may still have what the storage device has lost. */
+    void find(EntryRequest request) {
+        List<Payload> cached = journal.cached(request.first(), request.last());
+        if (cached != null) {
+            Entries entries =
+                    LogRepairRules.entriesOf(request.first(), request.entryTerm(), cached);
+            runner.step(new ProtocolInput.CopiesRead(entries, cached, "memory"));
+            return;
+        }
+        journal.fetch(
+                request.first(),
+                request.last(),
+                BATCH_BYTES,
+                (read, payloads) -> inbox.report(new DriverInbox.OwnCopyRead(read, payloads)));
+        peers.capable().forEach(peer -> peers.send(peer, request));
+    }
+
+    void store(Entries entries, List<Payload> copies, String source) {
+        DriverInbox.Event durable = new DriverInbox.CopiesPersisted(entries, copies, source);
+        boolean accepted = journal.repair(entries, copies, () -> inbox.report(durable));
+        Check.that(accepted, "the previous copies of damaged entries are not durable yet");
+    }
+
+    void send(ServerId to, EntryRequest request) {
+        List<Payload> cached = journal.cached(request.first(), request.last());
+        if (cached != null) {
+            respond(to, request, Availability.INTACT, limit(cached));
+        } else if (!reading.contains(to)
+                && journal.fetch(
+                        request.first(),
+                        request.last(),
+                        BATCH_BYTES,
+                        (read, payloads) ->
+                                inbox.report(
+                                        new DriverInbox.FetchedForPeer(
+                                                to, request, read, payloads)))) {
+            reading.add(to);
+        }
+    }
+
+    private static List<Payload> limit(List<Payload> payloads) {
+        int count = 1;
+        long bytes = payloads.getFirst().size();
+        while (count < payloads.size() && bytes + payloads.get(count).size() <= BATCH_BYTES) {
+            bytes += payloads.get(count++).size();
+        }
+        return payloads.subList(0, count);
+    }
+
+    /** Sends what was read with the requested term: the files may hold older entries. */
+    void onFetched(ServerId to, EntryRequest request, Entries read, List<Payload> payloads) {
+        reading.remove(to);
+        int count = 0;
+        while (count < read.count() && read.term(read.first() + count) == request.entryTerm()) {
+            count++;
+        }
+        respond(
+                to,
+                request,
+                count > 0 ? Availability.INTACT : Availability.UNKNOWN,
+                payloads.subList(0, count));
+    }
+
+    private void respond(
+            ServerId to, EntryRequest request, Availability availability, List<Payload> payloads) {
+        peers.send(
+                to,
+                new EntryResponse(request.first(), request.entryTerm(), availability, payloads));
+    }
+}
