@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** Takes backups of a running member, on the calling thread. */
@@ -27,7 +26,7 @@ final class BackupSource {
     private static final String NOT_CAUGHT_UP =
             "; if no leader returns, stop it and copy its directory and the state machine's data";
 
-    private static final long LOAD_POLL_NANOS = 5_000_000;
+    private static final Duration LOAD_POLL_INTERVAL = Duration.ofMillis(5);
 
     private final Node<?> node;
     private final RequestGate gate;
@@ -75,8 +74,7 @@ final class BackupSource {
         if (linearizable) {
             // Not through the gate's executor, whose only thread may be the caller.
             await(
-                    RetryLoop.<Long>run(
-                            requestTimeout, gate::stopped, loop -> RetryLoop.readBarrier(node)),
+                    RetryLoop.<Long>run(requestTimeout, gate, loop -> RetryLoop.readBarrier(node)),
                     "; backupLocal needs no quorum");
         } else {
             awaitLocalState();
@@ -106,13 +104,13 @@ final class BackupSource {
      * committed. If it knows of none, its snapshot is still worth saving.
      */
     private void awaitLocalState() throws IOException {
-        long startNanos = System.nanoTime();
+        long startNanos = gate.environment().clock().now();
         Readiness state = node.loadLocalState();
         while (state.cause() == Readiness.Cause.CATCHING_UP) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("no backup was taken: the thread was interrupted");
             }
-            if (System.nanoTime() - startNanos >= requestTimeout.toNanos()) {
+            if (gate.environment().clock().now() - startNanos >= requestTimeout.toNanos()) {
                 throw failure(
                         new RaftException(
                                 FailureReason.BEHIND,
@@ -120,7 +118,7 @@ final class BackupSource {
                                         + state.reason()),
                         "; try again");
             }
-            LockSupport.parkNanos(LOAD_POLL_NANOS);
+            gate.environment().pause(LOAD_POLL_INTERVAL);
             state = node.loadLocalState();
         }
     }

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.EventQueue.Event;
 import io.jangada.embedded.EventQueue.Kind;
+import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Stop;
 import io.jangada.raft.Members;
@@ -72,10 +73,8 @@ final class MemberEvents implements NodeListener, Stop {
      * Waits for the node's first report: its membership and then its role, or its failure. The
      * application's logger or state machine may hold that up.
      */
-    void awaitInitialState(Duration timeout) {
-        RequestTimer.scheduleUnlessDone(
-                firstRole, timeout.toNanos(), () -> firstRole.complete(null));
-        firstRole.join();
+    void awaitInitialState(HostEnvironment environment, Duration timeout) {
+        environment.await(firstRole, timeout.toNanos());
     }
 
     @Override

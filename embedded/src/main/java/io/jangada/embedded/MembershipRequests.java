@@ -56,8 +56,7 @@ final class MembershipRequests {
 
     CompletableFuture<Membership> execute(MembershipChange change, Duration timeout) {
         Execution execution = new Execution(change);
-        CompletableFuture<Membership> result =
-                RetryLoop.run(timeout, gate::stopped, execution::attempt);
+        CompletableFuture<Membership> result = RetryLoop.run(timeout, gate, execution::attempt);
         if (execution.removesSelf()) {
             // The leader may close its connections to this member before it has responded.
             var unused =
@@ -72,7 +71,7 @@ final class MembershipRequests {
 
     /** Re-admits the directory that this member has last refused for {@code id}. */
     CompletableFuture<Membership> readmit(ServerId id, Duration timeout) {
-        return RetryLoop.<Long>run(timeout, gate::stopped, loop -> RetryLoop.readBarrier(node))
+        return RetryLoop.<Long>run(timeout, gate, loop -> RetryLoop.readBarrier(node))
                 .thenCompose(index -> execute(planReadmission(id), timeout));
     }
 
@@ -167,8 +166,9 @@ final class MembershipRequests {
             // A forwarded change that a new leader never saw would use up the whole timeout.
             ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
             CompletableFuture<ChangeOutcome> answer = node.changeMembers(current, next).copy();
-            RequestTimer.scheduleUnlessDone(
-                    answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
+            gate.environment()
+                    .scheduleUnlessDone(
+                            answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
             return answer;
         }
 

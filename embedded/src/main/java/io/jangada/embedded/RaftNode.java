@@ -92,7 +92,7 @@ public final class RaftNode<R> implements AutoCloseable {
         this.bootGuard = host.bootGuard();
         this.callbacks = new CallbackExecutor("jangada-" + self + "-callback", settings.executor());
         this.events = new MemberEvents(self, callbacks);
-        this.gate = new RequestGate(callbacks, this::stopReason);
+        this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
         try {
             this.node =
                     host.start(config, machine, transport, events, id -> "", settings.versions());
@@ -112,7 +112,7 @@ public final class RaftNode<R> implements AutoCloseable {
                         node, gate, requestTimeout, stateMachineTimeout, cluster, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
-        events.awaitInitialState(requestTimeout);
+        events.awaitInitialState(host.environment(), requestTimeout);
     }
 
     /**
@@ -155,7 +155,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     private <T extends @Nullable Object> CompletableFuture<T> retry(
             Duration timeout, Supplier<CompletableFuture<T>> attempt) {
-        return gate.submit(() -> RetryLoop.run(timeout, gate::stopped, loop -> attempt.get()));
+        return gate.submit(() -> RetryLoop.run(timeout, gate, loop -> attempt.get()));
     }
 
     /**
@@ -521,13 +521,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Allows for the three election timeouts that another caller may spend before it closes. */
     private void awaitClosed() {
-        if (closed.isDone()) {
-            return;
-        }
-        CompletableFuture<Void> wait = closed.copy();
-        RequestTimer.scheduleUnlessDone(
-                wait, closeTimeout.toNanos() + 3 * electionTimeoutNanos, () -> wait.complete(null));
-        wait.join();
+        host.environment().await(closed, closeTimeout.toNanos() + 3 * electionTimeoutNanos);
         if (!closed.isDone()) {
             throw new UncheckedIOException(
                     new IOException(

@@ -72,7 +72,7 @@ public final class RaftSession<R> implements AutoCloseable {
         CompletableFuture<RaftOutcome<R>> attempts =
                 RetryLoop.run(
                         timeout,
-                        gate::stopped,
+                        gate,
                         loop -> {
                             loop.beginWrite();
                             return node.propose(id, command)

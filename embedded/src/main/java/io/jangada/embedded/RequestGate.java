@@ -1,5 +1,7 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.host.HostEnvironment;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,7 @@ final class RequestGate {
     /** Above the node's own limits for proposals and reads together. */
     static final int PENDING_MAX = 1 << 17;
 
+    private final HostEnvironment environment;
     private final Executor executor;
     private final Supplier<@Nullable String> stopReason;
     private final AtomicInteger pending = new AtomicInteger();
@@ -28,9 +31,16 @@ final class RequestGate {
      * @param executor must neither block nor throw
      * @param stopReason why the member takes no requests, or null if it does
      */
-    RequestGate(Executor executor, Supplier<@Nullable String> stopReason) {
+    RequestGate(
+            HostEnvironment environment, Executor executor, Supplier<@Nullable String> stopReason) {
+        this.environment = environment;
         this.executor = executor;
         this.stopReason = stopReason;
+    }
+
+    /** The clock and the timer of the requests. */
+    HostEnvironment environment() {
+        return environment;
     }
 
     /** The failure for a request that would start now, or null if the member is running. */

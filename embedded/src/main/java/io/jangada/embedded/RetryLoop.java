@@ -8,21 +8,20 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Repeats the attempts of one request until it succeeds, fails for good or reaches its deadline. It
  * remembers whether any attempt may have taken effect, so that a later refusal cannot hide that.
  *
- * <p>Attempts run one after the other, on the member's threads or the {@link RequestTimer}, and
- * must not block. Thread-safe.
+ * <p>Attempts run one after the other, on the member's threads or its timer, and must not block.
+ * Thread-safe.
  */
 final class RetryLoop<T extends @Nullable Object> {
     private static final long PAUSE_MIN_MILLIS = 5;
     private static final long PAUSE_MAX_MILLIS = 200;
 
     private final Function<RetryLoop<T>, CompletableFuture<T>> attempt;
-    private final Supplier<@Nullable RaftException> stopped;
+    private final RequestGate gate;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     // Guarded by this.
@@ -34,10 +33,10 @@ final class RetryLoop<T extends @Nullable Object> {
 
     private RetryLoop(
             Duration timeout,
-            Supplier<@Nullable RaftException> stopped,
+            RequestGate gate,
             Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
         this.attempt = attempt;
-        this.stopped = stopped;
+        this.gate = gate;
         this.lastFailure =
                 new RaftException(
                         FailureReason.TIMED_OUT,
@@ -48,15 +47,16 @@ final class RetryLoop<T extends @Nullable Object> {
     /**
      * Starts a request.
      *
-     * @param stopped the failure of a member that takes no more requests, or null
+     * @param gate tells when the member takes no more requests
      * @param attempt makes one attempt, which fails with a {@link RaftException}
      */
     static <T extends @Nullable Object> CompletableFuture<T> run(
             Duration timeout,
-            Supplier<@Nullable RaftException> stopped,
+            RequestGate gate,
             Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
-        RetryLoop<T> loop = new RetryLoop<>(timeout, stopped, attempt);
-        RequestTimer.scheduleUnlessDone(loop.result, timeout.toNanos(), () -> loop.fail(null));
+        RetryLoop<T> loop = new RetryLoop<>(timeout, gate, attempt);
+        gate.environment()
+                .scheduleUnlessDone(loop.result, timeout.toNanos(), () -> loop.fail(null));
         loop.next();
         return loop.result;
     }
@@ -81,7 +81,7 @@ final class RetryLoop<T extends @Nullable Object> {
         if (result.isDone()) {
             return;
         }
-        RaftException refusal = stopped.get();
+        RaftException refusal = gate.stopped();
         if (refusal != null) {
             fail(refusal);
             return;
@@ -98,7 +98,10 @@ final class RetryLoop<T extends @Nullable Object> {
         } else if (RequestGate.unwrap(thrown) instanceof RaftException failure) {
             long pause = recordFailure(failure);
             if (isTransient(failure.reason())) {
-                RequestTimer.schedule(TimeUnit.MILLISECONDS.toNanos(pause), this::next);
+                var unused =
+                        gate.environment()
+                                .timer()
+                                .schedule(this::next, pause, TimeUnit.MILLISECONDS);
             } else {
                 fail(failure);
             }

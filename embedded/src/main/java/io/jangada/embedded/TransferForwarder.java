@@ -45,7 +45,7 @@ final class TransferForwarder {
         AtomicReference<@Nullable ServerId> firstLeader = new AtomicReference<>();
         return RetryLoop.run(
                 timeout,
-                gate::stopped,
+                gate,
                 loop ->
                         RetryLoop.readBarrier(node)
                                 .thenCompose(index -> attempt(loop, to, firstLeader)));

@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Config;
@@ -18,6 +19,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.testing.Await;
 import io.jangada.transport.Addresses;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -195,7 +197,11 @@ class MembershipTest extends ClusterTestBase {
                         Node.open(
                                 cluster.directory(2), config, new Counter(), _ -> lossy, events)) {
             node.addListener(events);
-            RequestGate gate = new RequestGate(Runnable::run, () -> null);
+            RequestGate gate =
+                    new RequestGate(
+                            HostEnvironment.system(ShadedPeerSockets::new),
+                            Runnable::run,
+                            () -> null);
             MembershipRequests changer =
                     new MembershipRequests(
                             node, null, events, gate, Duration.ofMillis(50).toNanos());

@@ -3,6 +3,8 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +21,9 @@ class RequestGateTest {
     @Test
     void undeliveredCompletionsAreLimited() {
         Queue<Runnable> tasks = new ArrayDeque<>();
-        RequestGate gate = new RequestGate(tasks::add, () -> null);
+        RequestGate gate =
+                new RequestGate(
+                        HostEnvironment.system(ShadedPeerSockets::new), tasks::add, () -> null);
         CompletableFuture<Integer> done = CompletableFuture.completedFuture(1);
         for (int request = 0; request < RequestGate.PENDING_MAX; request++) {
             var _ = gate.submit(() -> done);
@@ -51,7 +55,9 @@ class RequestGateTest {
     @Test
     void anyNumberOfCallbacksMayWaitForFurtherRequests() {
         CallbackExecutor executor = new CallbackExecutor("callback", null);
-        RequestGate gate = new RequestGate(executor, () -> null);
+        RequestGate gate =
+                new RequestGate(
+                        HostEnvironment.system(ShadedPeerSockets::new), executor, () -> null);
         CompletableFuture<Integer> batch = new CompletableFuture<>();
         CompletableFuture<Integer> later = new CompletableFuture<>();
         CompletableFuture<Integer> nested = gate.submit(() -> later);

@@ -2,7 +2,9 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.Reason;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +27,10 @@ class RetryLoopTest {
         return TestCluster.failureOf(
                 RetryLoop.<Long>run(
                         TestCluster.PATIENCE,
-                        () -> null,
+                        new RequestGate(
+                                HostEnvironment.system(ShadedPeerSockets::new),
+                                Runnable::run,
+                                () -> null),
                         loop -> {
                             loop.beginWrite();
                             throw left.remove();
@@ -50,7 +55,10 @@ class RetryLoopTest {
         CompletableFuture<Void> request =
                 RetryLoop.run(
                         Duration.ofMillis(1),
-                        () -> null,
+                        new RequestGate(
+                                HostEnvironment.system(ShadedPeerSockets::new),
+                                Runnable::run,
+                                () -> null),
                         loop -> read.thenRun(loop::beginWrite).thenRun(() -> sent.set(true)));
 
         assertThat(TestCluster.failureOf(request).mayHaveTakenEffect()).isFalse();

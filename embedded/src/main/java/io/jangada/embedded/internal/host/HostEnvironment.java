@@ -4,8 +4,9 @@ import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.transport.PeerSockets;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -19,8 +20,16 @@ import java.util.function.Supplier;
  * @param sockets returns the event loops for one transport or one question to a seed, which calls
  *     {@link PeerSockets#shutdown} when it is done
  */
-public record HostEnvironment(
-        PartScheduler clock, ScheduledExecutorService timer, Supplier<PeerSockets> sockets) {
+public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSockets> sockets) {
+    /**
+     * Runs retries and deadlines, which must not block. The timer of {@link CompletableFuture} does
+     * not do: it runs the callbacks of the application's own timeouts, and those may wait for a
+     * request.
+     */
+    public interface Timer {
+        Future<?> schedule(Runnable task, long delay, TimeUnit unit);
+    }
+
     /**
      * The system's clock, a thread for each part, and a timer whose thread ends while it is idle.
      */
@@ -36,11 +45,26 @@ public record HostEnvironment(
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-        return new HostEnvironment(System::nanoTime, timer, sockets);
+        return new HostEnvironment(System::nanoTime, timer::schedule, sockets);
+    }
+
+    /** Runs {@code task} on the timer after the delay, unless {@code request} completes first. */
+    public void scheduleUnlessDone(CompletableFuture<?> request, long delayNanos, Runnable task) {
+        Future<?> scheduled = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var unused = request.whenComplete((value, failure) -> scheduled.cancel(false));
+    }
+
+    /** Blocks until {@code event} completes or the time is over, even if it is interrupted. */
+    public void await(CompletableFuture<Void> event, long timeoutNanos) {
+        if (!event.isDone()) {
+            CompletableFuture<Void> wait = event.copy();
+            scheduleUnlessDone(wait, timeoutNanos, () -> wait.complete(null));
+            wait.join();
+        }
     }
 
     /** Blocks for {@code time}. Returns false, with the flag set, if the thread is interrupted. */
-    boolean pause(Duration time) {
+    public boolean pause(Duration time) {
         try {
             timer.schedule(() -> {}, time.toNanos(), TimeUnit.NANOSECONDS).get();
         } catch (InterruptedException | ExecutionException interrupted) {
