@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.InvalidBackupException;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
+import io.jangada.embedded.internal.offline.ReportText;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;

@@ -2,14 +2,14 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.ReportText;
+import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-
-import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -29,27 +29,18 @@ public final class DirectoryReport {
             Comparator.comparingLong(DirectoryReport::lastTerm)
                     .thenComparingLong(DirectoryReport::lastIndex);
 
-    private final Path directory;
-    private final @Nullable ClusterRecord record;
+    private final VerifiedDirectory verified;
     private final Inspection storage;
     private final boolean snapshotLoaded;
-    private final List<Finding> findings;
 
-    DirectoryReport(
-            Path directory,
-            @Nullable ClusterRecord record,
-            Inspection storage,
-            boolean snapshotLoaded,
-            List<Finding> findings) {
-        this.directory = directory;
-        this.record = record;
-        this.storage = storage;
+    DirectoryReport(VerifiedDirectory verified, boolean snapshotLoaded) {
+        this.verified = verified;
+        this.storage = verified.storage();
         this.snapshotLoaded = snapshotLoaded;
-        this.findings = List.copyOf(findings);
     }
 
     public Path directory() {
-        return directory;
+        return verified.path();
     }
 
     /** Returns the cluster's id in hexadecimal. A restore or a forced new cluster changes it. */
@@ -83,22 +74,23 @@ public final class DirectoryReport {
 
     /** Returns everything that was found, including what an ordinary crash leaves behind. */
     public List<Finding> findings() {
-        return findings;
+        return verified.findings();
     }
 
     /** Returns whether no finding {@linkplain Finding#isCorruption is corruption}. */
     public boolean isSound() {
-        return findings.stream().noneMatch(Finding::isCorruption);
+        return verified.isSound();
     }
 
     /** Returns whether a member would start on this directory. Its peers may still refuse it. */
     public boolean canStart() {
-        return findings.stream().noneMatch(finding -> finding.effect() == Finding.Effect.REFUSED);
+        return verified.canStart();
     }
 
     @Override
     public String toString() {
-        ReportText text = new ReportText(directory);
+        ReportText text = new ReportText(directory());
+        ClusterRecord record = verified.record();
         if (storage.identity() != null) {
             text.add("cluster", record == null ? "unknown" : record.name());
             text.add("cluster id", clusterId());
@@ -111,12 +103,8 @@ public final class DirectoryReport {
             text.add("snapshot", describeSnapshot());
             text.add("configuration", describeConfiguration());
         }
-        for (Finding finding : findings) {
-            text.add(finding.isCorruption() ? "DAMAGED" : "note", finding.what());
-            if (finding.effect() != Finding.Effect.NOTED) {
-                text.add("", "at the next start: " + finding.atNextStart());
-                text.add("", "what to do: " + finding.advice(remedy(finding)));
-            }
+        for (Finding finding : findings()) {
+            text.add(finding, finding.atNextStart(), finding.advice(remedy(finding)));
         }
         return text.finish(isSound());
     }
@@ -128,10 +116,7 @@ public final class DirectoryReport {
     }
 
     private String describeConfiguration() {
-        Members members = storage.members();
-        if (members == null) {
-            members = record == null ? Members.NONE : record.initialConfiguration();
-        }
+        Members members = verified.configuration();
         return "voters "
                 + ids(members.voters())
                 + (members.isJoint() ? ", previous voters " + ids(members.outgoing()) : "")
@@ -152,12 +137,12 @@ public final class DirectoryReport {
         }
         if (what.startsWith(LibraryDirectory.BOOTS + ": both copies are corrupt")) {
             return "delete %s, start the member, and re-admit it if its peers refuse it"
-                    .formatted(directory.resolve(LibraryDirectory.BOOTS));
+                    .formatted(directory().resolve(LibraryDirectory.BOOTS));
         }
         if (what.matches("(?s)the snapshot at index \\d+ cannot be loaded: .*")) {
             return "use a version of the application that reads this snapshot";
         }
-        return storage.isOnlyMember(record != null && record.isOnlyMember())
+        return verified.isOnlyMember()
                 ? "restore a backup"
                 : "remove the member, and add one with a new id and an empty directory";
     }

@@ -29,7 +29,7 @@ public final class OfflineTools {
         return BlockingCall.run(
                 "the verification",
                 BlockingCall.DEFAULT_TIMEOUT,
-                call -> DirectoryVerifier.verify(directory, null, call));
+                call -> new LibraryVerifier(directory, null, call).report());
     }
 
     /**
@@ -54,7 +54,7 @@ public final class OfflineTools {
         return BlockingCall.run(
                 "the verification",
                 timeout,
-                call -> DirectoryVerifier.verify(directory, machine, call));
+                call -> new LibraryVerifier(directory, machine, call).report());
     }
 
     /**
@@ -98,7 +98,7 @@ public final class OfflineTools {
         return BlockingCall.run(
                 "reading the command",
                 BlockingCall.DEFAULT_TIMEOUT,
-                call -> DirectoryVerifier.readCommand(directory, index, call));
+                call -> new LibraryVerifier(directory, null, call).readCommand(index));
     }
 
     /**

@@ -2,18 +2,16 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.node.Chance;
+import io.jangada.embedded.internal.host.RecoveryPlan;
+import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Malformed;
-import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.Addresses;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -21,8 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Makes a survivor's directory that of a new single-member cluster. {@link
- * Recovery#forceNewCluster} does the work; this class guards it and keeps the record in step.
+ * The guards of {@link OfflineTools#forceNewCluster}: makes a stopped member a {@link
+ * ForcedCluster} only if it is the survivor that the caller names, and only once.
  */
 final class QuorumRecovery {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
@@ -45,7 +43,8 @@ final class QuorumRecovery {
     /** Returns the new cluster's id. */
     long forceNewCluster(BlockingCall call) throws IOException {
         LibraryDirectory directory = new LibraryDirectory(path);
-        try (Disk readOnly = DirectoryVerifier.openReadOnly(path, call);
+        LibraryVerifier verifier = new LibraryVerifier(path, null, call);
+        try (Disk readOnly = verifier.openReadOnly();
                 directory) {
             directory.lock();
             ClusterRecord record = directory.readRecord();
@@ -54,10 +53,10 @@ final class QuorumRecovery {
             }
             Inspection storage;
             try (readOnly) {
-                storage = DirectoryVerifier.inspect(readOnly, record);
+                storage = verifier.inspect(readOnly, record);
             }
             checkSurvivor(storage);
-            Members alone = Members.of(self).withAddresses(ownAddress(record, storage).encode());
+            NewCluster alone = new ForcedCluster(record, ownUrls(record, storage)).create();
             // The storage accepts only its current and its previous id, and a crash may have left
             // the record at the previous one.
             ClusterRecord before = record.withClusterId(clusterId);
@@ -98,29 +97,23 @@ final class QuorumRecovery {
                 .anyMatch(what -> what.endsWith(LibraryDirectory.UNFINISHED_FORCE));
     }
 
-    private Addresses ownAddress(ClusterRecord record, Inspection storage) throws IOException {
-        Members latest = storage.members();
-        List<String> urls;
+    private List<String> ownUrls(ClusterRecord record, Inspection storage) throws IOException {
         try {
-            urls = latest == null ? null : Addresses.of(latest).urls().get(self);
+            List<String> urls = record.ownUrls(storage.members());
+            if (urls == null) {
+                throw refusal("its latest configuration does not include it");
+            }
+            return urls;
         } catch (Malformed malformed) {
             throw refusal(malformed.what());
         }
-        if (urls == null) {
-            urls = record.addresses().urls().get(self);
-        }
-        if (urls == null) {
-            throw refusal("its latest configuration does not include it");
-        }
-        return Addresses.NONE.with(self, urls);
     }
 
-    private long force(LibraryDirectory directory, ClusterRecord record, Members alone)
+    private long force(LibraryDirectory directory, ClusterRecord record, NewCluster alone)
             throws IOException {
-        // A random id keeps apart two clusters that were forced from copies of one directory.
-        NewCluster cluster = new NewCluster(Chance.system().bits(), latest -> alone);
-        return switch (Recovery.forceNewCluster(
-                directory.openMemberDisk(), record.expectedIdentity(), cluster, Limits.DEFAULT)) {
+        RecoveryPlan plan =
+                new RecoveryPlan(directory.openMemberDisk(), Limits.DEFAULT, null, alone);
+        return switch (plan.run(record)) {
             case Opening.Refused(String reason) -> throw refusal(reason);
             case Opening.Recovered storage -> {
                 storage.journal().close();

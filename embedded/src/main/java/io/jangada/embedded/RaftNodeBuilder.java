@@ -444,7 +444,7 @@ public final class RaftNodeBuilder<R> {
     /** Like {@link #restore(Path)}, with options that must be the same on every member. */
     public BackupInfo restore(Path backup, RestoreOptions options) throws IOException {
         requireUnused();
-        BackupRestorer restorer = new BackupRestorer(settings(), backup, options);
+        LibraryRestore restorer = new LibraryRestore(settings(), backup, options);
         started = true; // From here on the state machine may hold the backup's state.
         return BlockingCall.run(
                 "the restore", machineTimeout(), call -> restorer.restore(machine, call));

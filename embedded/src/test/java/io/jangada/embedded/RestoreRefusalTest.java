@@ -100,12 +100,12 @@ final class RestoreRefusalTest {
 
     @Test
     void refusesAStateAboveTheLimitOrTheFreeSpace() throws IOException {
-        BackupRestorer.requireRoom(Seed.STATE_BYTES_MAX, Seed.STATE_BYTES_MAX);
+        LibraryRestore.requireRoom(Seed.STATE_BYTES_MAX, Seed.STATE_BYTES_MAX);
         assertThatIOException()
-                .isThrownBy(() -> BackupRestorer.requireRoom(64L << 30, Long.MAX_VALUE))
+                .isThrownBy(() -> LibraryRestore.requireRoom(64L << 30, Long.MAX_VALUE))
                 .withMessageEndingWith("but a restore takes at most 68718428160");
         assertThatIOException()
-                .isThrownBy(() -> BackupRestorer.requireRoom(8, 7))
+                .isThrownBy(() -> LibraryRestore.requireRoom(8, 7))
                 .withMessageEndingWith("has 7 bytes free, but the restore needs 8");
     }
 

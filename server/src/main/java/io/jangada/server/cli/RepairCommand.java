@@ -5,6 +5,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Repair;
 import io.jangada.server.config.StartupException;
@@ -64,27 +65,27 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private int repair() throws StartupException {
-        DataDirectoryReport report =
-                DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
+        ServerVerifier.Report report = new ServerVerifier(directory, false).report();
         boolean storeCorrupt = report.store().corruption() != null;
         // Without its peers, a member with damaged entries can only start once they are cut off.
-        boolean cutsDamage = force && report.awaitsEntries() && !plan(report).damages().isEmpty();
-        if (!report.preventsStart() && !cutsDamage) {
+        boolean cutsDamage =
+                force && report.directory().awaitsEntries() && !plan(report).damages().isEmpty();
+        if (report.directory().canStart() && !cutsDamage) {
             return storeCorrupt
                     ? replaceStore(report, "its log or the other members")
                     : endWithoutRepair(report);
         }
-        if (!report.isRepairable()) {
+        if (report.directory().refusals().stream().anyMatch(this::hasOtherRemedy)) {
             System.err.println(
                     "jangada: %s cannot be repaired until this is resolved: %s; run \"jangada verify\" for the remedy"
-                            .formatted(directory, report.refusalReason()));
+                            .formatted(directory, refusalReason(report)));
             return EXIT_CORRUPT;
         }
         Repair.Plan plan = plan(report);
         if (storeCorrupt && plan.impossible() == null && plan.damages().isEmpty()) {
             return replaceStore(report, "its log");
         }
-        if (!force && !report.isOnlyMember()) {
+        if (!force && !report.directory().isOnlyMember()) {
             throw new StartupException(
                     directory
                             + " belongs to a cluster with other members: remove this member from"
@@ -98,18 +99,18 @@ public final class RepairCommand implements Callable<Integer> {
                             + directory
                             + " cannot be repaired: "
                             + (plan.impossible() == null
-                                    ? report.refusalReason()
+                                    ? refusalReason(report)
                                     : plan.impossible()));
             return EXIT_CORRUPT;
         }
         return yes ? execute(report) : endDryRun();
     }
 
-    private int endWithoutRepair(DataDirectoryReport report) {
+    private int endWithoutRepair(ServerVerifier.Report report) {
         System.out.println(
                 directory
                         + ": nothing to repair; the server can start on this directory"
-                        + (report.awaitsEntries()
+                        + (report.directory().awaitsEntries()
                                 ? ", and fetches its damaged log entries from the other members"
                                         + (force
                                                 ? ""
@@ -119,13 +120,22 @@ public final class RepairCommand implements Callable<Integer> {
         return 0;
     }
 
+    private boolean hasOtherRemedy(Finding finding) {
+        return RecoveryAdvice.specificRemedy(finding, directory) != null;
+    }
+
+    private static String refusalReason(ServerVerifier.Report report) {
+        return String.join(
+                "; ", report.directory().refusals().stream().map(Finding::what).toList());
+    }
+
     private static int endDryRun() {
         System.out.println("dry run: nothing was changed; run again with --yes to repair");
         return EXIT_CORRUPT;
     }
 
     /** Keeps the log and the vote, so no entry is lost and other members need no warning. */
-    private int replaceStore(DataDirectoryReport report, String source) throws StartupException {
+    private int replaceStore(ServerVerifier.Report report, String source) throws StartupException {
         System.out.println(directory);
         System.out.println("  corrupt        " + report.store().corruption());
         System.out.println(
@@ -140,7 +150,7 @@ public final class RepairCommand implements Callable<Integer> {
         } catch (IOException | EngineException failed) {
             throw cannotWrite(failed);
         }
-        if (inspectAgain().preventsStart()) {
+        if (!inspectAgain().directory().canStart()) {
             return EXIT_CORRUPT;
         }
         System.out.println(
@@ -151,7 +161,7 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     /** The position that the next start will find, once a corrupt store has been set aside. */
-    private static Position positionAfterRepair(DataDirectoryReport report) {
+    private static Position positionAfterRepair(ServerVerifier.Report report) {
         return report.store().corruption() == null ? report.store().position() : Position.NONE;
     }
 
@@ -164,26 +174,25 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     /** Inspects the repaired directory, and says so if the server still cannot start on it. */
-    private DataDirectoryReport inspectAgain() throws StartupException {
-        DataDirectoryReport after =
-                DataDirectoryReport.inspect(directory, false, ProgressLine.onStderr());
-        if (after.preventsStart()) {
+    private ServerVerifier.Report inspectAgain() throws StartupException {
+        ServerVerifier.Report after = new ServerVerifier(directory, false).report();
+        if (!after.directory().canStart()) {
             System.err.println(
                     "jangada: "
                             + directory
                             + " still cannot be started after the repair: "
-                            + after.refusalReason());
+                            + refusalReason(after));
         }
         return after;
     }
 
-    private Repair.Plan plan(DataDirectoryReport report) throws StartupException {
+    private Repair.Plan plan(ServerVerifier.Report report) throws StartupException {
         ProgressLine progress = ProgressLine.onStderr();
         try (Disk disk = ReadOnlyDisk.open(directory.resolve("member"), progress::addBytesRead)) {
             return Repair.plan(
                     disk,
-                    DataDirectoryReport.expectedIdentity(report.bootstrap()),
-                    report.isOnlyMember(),
+                    report.directory().expectedIdentity(),
+                    report.directory().isOnlyMember(),
                     positionAfterRepair(report));
         } catch (IOException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
@@ -192,13 +201,13 @@ public final class RepairCommand implements Callable<Integer> {
         }
     }
 
-    private int execute(DataDirectoryReport report) throws StartupException {
+    private int execute(ServerVerifier.Report report) throws StartupException {
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
             Repair.Plan done =
                     Repair.carryOut(
                             disk,
-                            DataDirectoryReport.expectedIdentity(report.bootstrap()),
-                            report.isOnlyMember(),
+                            report.directory().expectedIdentity(),
+                            report.directory().isOnlyMember(),
                             positionAfterRepair(report));
             if (done.impossible() != null) {
                 throw new StartupException(directory + " cannot be repaired: " + done.impossible());
@@ -210,11 +219,11 @@ public final class RepairCommand implements Callable<Integer> {
         } catch (IOException | EngineException failed) {
             throw cannotWrite(failed);
         }
-        DataDirectoryReport after = inspectAgain();
-        if (after.preventsStart()) {
+        ServerVerifier.Report after = inspectAgain();
+        if (!after.directory().canStart()) {
             return EXIT_CORRUPT;
         }
-        if (report.isOnlyMember() && !after.isOnlyMember()) {
+        if (report.directory().isOnlyMember() && !after.directory().isOnlyMember()) {
             System.out.println(
                     "the repair also discarded the configuration that made this the only member:"
                             + " start it once with --force-new-cluster");
@@ -226,7 +235,7 @@ public final class RepairCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void print(Repair.Plan plan, DataDirectoryReport report) {
+    private void print(Repair.Plan plan, ServerVerifier.Report report) {
         System.out.println(directory);
         if (report.store().corruption() != null) {
             System.out.println("  corrupt        " + report.store().corruption());

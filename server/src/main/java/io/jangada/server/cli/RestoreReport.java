@@ -4,7 +4,7 @@ import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
 
 import io.jangada.database.ImportedImage;
 import io.jangada.node.ClusterVersion;
-import io.jangada.server.datadir.BackupRestorer;
+import io.jangada.server.datadir.ServerRestore;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
 
@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What {@code snapshot restore} tells the operator about the restored store. */
-record RestoreReport(BackupRestorer restore) {
+record RestoreReport(ServerRestore restore) {
     private static final long MIB = 1 << 20;
 
     /** A suggested quota leaves room for writes until the next compaction. */

@@ -3,13 +3,13 @@ package io.jangada.server.cli;
 import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
 
 import io.jangada.database.StoreSize;
+import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.Seed;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.BackupRestorer;
+import io.jangada.server.datadir.ServerRestore;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -21,26 +21,14 @@ record RestoreSpaceCheck(Path directory, long freeBytes) {
     static final long RESERVE_BYTES = 512L << 20;
 
     static RestoreSpaceCheck of(Path directory) {
-        long free = nearestExisting(directory).toFile().getUsableSpace();
-        // Some network file systems report no size at all.
-        boolean known = nearestExisting(directory).toFile().getTotalSpace() > 0;
-        return new RestoreSpaceCheck(directory, known ? free : Long.MAX_VALUE);
-    }
-
-    /** Returns {@code directory}, or the directory in which it will be created. */
-    static Path nearestExisting(Path directory) {
-        Path existing = directory.toAbsolutePath();
-        while (!Files.isDirectory(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        return existing;
+        return new RestoreSpaceCheck(directory, BackupRestorer.freeBytes(directory));
     }
 
     /**
      * Refuses a restore that cannot fit. Its snapshot is larger than the keys and values, but no
      * larger than the quota counts, so it is measured only if a limit is between the two.
      */
-    void require(BackupRestorer restore) throws StartupException {
+    void require(ServerRestore restore) throws StartupException {
         StoreSize size = restore.storeSize();
         require(size.dataBytes());
         // The quota does not count users and roles.

@@ -2,6 +2,7 @@ package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.backup.RestoreSource;
@@ -10,8 +11,8 @@ import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.BackupRestorer;
 import io.jangada.server.datadir.ForeignDataCheck;
+import io.jangada.server.datadir.ServerRestore;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
 import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
 
@@ -180,7 +181,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             if (!BackupStatusFormatter.FORMATS.contains(format)) {
                 throw new StartupException("unsupported output format");
             }
-            Path temporary = temporaryDirectory(RestoreSpaceCheck.nearestExisting(file));
+            Path temporary = temporaryDirectory(BackupRestorer.nearestExisting(file));
             try (RestoreSource backup = read(file, HashCheck.IF_PRESENT, temporary)) {
                 System.out.print(BackupStatusFormatter.format(backup.status(), format));
             }
@@ -305,7 +306,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                     ServerConfig.path(
                             "data-dir", dataDir.isEmpty() ? member + ".jangada" : dataDir);
             InitialCluster members = members(member);
-            BackupRestorer.checkEmpty(directory);
+            ServerRestore.checkEmpty(directory);
             if (!walDir.isEmpty()) {
                 ForeignDataCheck.checkWalDir(ServerConfig.path("wal-dir", walDir));
                 System.err.println(
@@ -318,17 +319,17 @@ public final class SnapshotCommand implements Callable<Integer> {
             }
             HashCheck hashCheck = skipHashCheck ? HashCheck.SKIPPED : HashCheck.REQUIRED;
             // The data disk is the one that is known to be large, and not to be memory.
-            Path temporary = RestoreSpaceCheck.nearestExisting(directory);
+            Path temporary = BackupRestorer.nearestExisting(directory);
             try (RestoreSource backup = read(file, hashCheck, temporary)) {
                 restore(
-                        new BackupRestorer(
+                        new ServerRestore(
                                 directory, members, member, backup, revisionBump, clusterVersion),
                         space);
             }
             return 0;
         }
 
-        private static void restore(BackupRestorer restore, RestoreSpaceCheck space)
+        private static void restore(ServerRestore restore, RestoreSpaceCheck space)
                 throws StartupException {
             RestoreSource backup = restore.backup();
             Path directory = restore.directory();
@@ -377,7 +378,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             return members;
         }
 
-        private static long revision(BackupRestorer restore) throws StartupException {
+        private static long revision(ServerRestore restore) throws StartupException {
             try {
                 return restore.revision();
             } catch (IllegalArgumentException tooLarge) {

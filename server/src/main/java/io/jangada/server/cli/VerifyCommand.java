@@ -1,8 +1,8 @@
 package io.jangada.server.cli;
 
-import io.jangada.api.internal.ProgressLine;
 import io.jangada.database.EngineInspection;
-import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.ReportText;
+import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
@@ -11,8 +11,6 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
 import io.jangada.server.config.StartupException;
-
-import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -74,14 +72,12 @@ public final class VerifyCommand implements Callable<Integer> {
         List<String> objects = new ArrayList<>();
         for (Path directory : directories) {
             try {
-                DataDirectoryReport report =
-                        DataDirectoryReport.inspect(
-                                directory, withBlackBox, ProgressLine.onStderr());
-                status = Math.max(status, report.isCorrupt() ? 1 : 0);
+                ServerVerifier.Report report = new ServerVerifier(directory, withBlackBox).report();
+                status = Math.max(status, report.directory().isSound() ? 0 : 1);
                 if (format.equals("json")) {
                     objects.add(json(report));
                 } else {
-                    print(out, report);
+                    out.println(text(report));
                 }
             } catch (StartupException failure) {
                 System.err.println("jangada: " + failure.userMessage());
@@ -95,28 +91,24 @@ public final class VerifyCommand implements Callable<Integer> {
         return status;
     }
 
-    private static void print(PrintStream out, DataDirectoryReport report) {
-        out.println(report.directory());
-        summary(report).forEach((name, value) -> out.printf("  %-14s %s%n", name, value));
-        for (Finding finding : report.findings()) {
+    private static String text(ServerVerifier.Report report) {
+        VerifiedDirectory directory = report.directory();
+        ReportText text = new ReportText(directory.path());
+        summary(report).forEach(text::add);
+        for (Finding finding : directory.findings()) {
             RecoveryAdvice advice =
-                    RecoveryAdvice.of(finding, report.directory(), report.isOnlyMember());
-            boolean isCorruption = finding.isCorruption();
-            out.printf("  %-14s %s%n", isCorruption ? "DAMAGED" : "note", finding.what());
-            if (finding.effect() != Finding.Effect.NOTED) {
-                out.printf("  %-14s at the next start: %s%n", "", advice.atNextStart());
-                out.printf("  %-14s what to do: %s%n", "", advice.action());
-            }
+                    RecoveryAdvice.of(finding, directory.path(), directory.isOnlyMember());
+            text.add(finding, advice.atNextStart(), advice.action());
         }
-        out.println(report.isCorrupt() ? "  damaged" : "  sound");
+        return text.finish(directory.isSound());
     }
 
     /**
      * Describes the contents of the directory. The keys are also field names of the JSON output.
      */
-    static Map<String, String> summary(DataDirectoryReport report) {
+    static Map<String, String> summary(ServerVerifier.Report report) {
         Map<String, String> summary = new LinkedHashMap<>();
-        Inspection storage = report.storage();
+        Inspection storage = report.directory().storage();
         Identity identity = storage.identity();
         if (identity != null) {
             summary.put("member", identity.memberId().toString());
@@ -159,7 +151,7 @@ public final class VerifyCommand implements Callable<Integer> {
         } else if (store != null) {
             summary.put("revision", store.revision() + " in the store");
         }
-        summary.put("configuration", describe(report, storage.members()));
+        summary.put("configuration", describe(report.directory().configuration()));
         summary.put("journal", storage.segments() + " segment files");
         summary.put("bytes", Long.toString(storage.bytes()));
         return summary;
@@ -182,11 +174,8 @@ public final class VerifyCommand implements Callable<Integer> {
                 .formatted(snapshot.index(), snapshot.term(), snapshot.bytes());
     }
 
-    private static String describe(DataDirectoryReport report, @Nullable Members members) {
-        ClusterRecord bootstrap = report.bootstrap();
-        Members known =
-                members == null && bootstrap != null ? bootstrap.initialConfiguration() : members;
-        if (known == null || known.voters().isEmpty()) {
+    private static String describe(Members known) {
+        if (known.voters().isEmpty()) {
             return "none yet";
         }
         return "voters "
@@ -201,32 +190,33 @@ public final class VerifyCommand implements Callable<Integer> {
         return String.join(" ", texts);
     }
 
-    private static String json(DataDirectoryReport report) {
+    private static String json(ServerVerifier.Report report) {
         Map<String, String> summary = summary(report);
+        Inspection storage = report.directory().storage();
         String findings =
-                report.findings().stream()
-                        .map(finding -> json(finding, report))
+                report.directory().findings().stream()
+                        .map(finding -> json(finding, report.directory()))
                         .collect(Collectors.joining(",", "[", "]"));
         StringBuilder text = new StringBuilder("{");
-        text.append("\"directory\":").append(quote(report.directory().toString()));
-        text.append(",\"damaged\":").append(report.isCorrupt());
-        text.append(",\"starts\":").append(!report.preventsStart());
-        Entries log = report.storage().log();
+        text.append("\"directory\":").append(quote(report.directory().path().toString()));
+        text.append(",\"damaged\":").append(!report.directory().isSound());
+        text.append(",\"starts\":").append(report.directory().canStart());
+        Entries log = storage.log();
         if (log != null) {
             text.append(",\"first_index\":").append(log.first());
             text.append(",\"last_index\":").append(log.last());
             text.append(",\"entries\":").append(log.count());
         }
-        Inspection.Place usable = report.storage().usable();
+        Inspection.Place usable = storage.usable();
         if (usable != null) {
             text.append(",\"usable_index\":").append(usable.index());
             text.append(",\"usable_term\":").append(usable.term());
         }
-        if (!report.storage().snapshots().isEmpty()) {
-            Manifest newest = report.storage().snapshots().getLast();
+        if (!storage.snapshots().isEmpty()) {
+            Manifest newest = storage.snapshots().getLast();
             text.append(",\"snapshot_index\":").append(newest.index());
         }
-        text.append(",\"bytes\":").append(report.storage().bytes());
+        text.append(",\"bytes\":").append(storage.bytes());
         EngineInspection store = report.store().contents();
         if (store != null) {
             text.append(",\"store_index\":").append(store.position().index());
@@ -243,9 +233,9 @@ public final class VerifyCommand implements Callable<Integer> {
         return text.append("},\"findings\":").append(findings).append('}').toString();
     }
 
-    private static String json(Finding finding, DataDirectoryReport report) {
+    private static String json(Finding finding, VerifiedDirectory directory) {
         RecoveryAdvice advice =
-                RecoveryAdvice.of(finding, report.directory(), report.isOnlyMember());
+                RecoveryAdvice.of(finding, directory.path(), directory.isOnlyMember());
         return "{\"what\":%s,\"damage\":%b,\"effect\":%s,\"then\":%s,\"do\":%s}"
                 .formatted(
                         quote(finding.what()),

@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.server.config.MemberUrl;
@@ -46,7 +47,9 @@ public final class RestoredDirectoryCheck {
                                     + " --initial-advertise-peer-urls")
                             .formatted(listed));
         }
-        List<String> urls = ForceNewCluster.peerUrls(bootstrap, config, members);
+        List<String> urls =
+                new ForcedCluster(bootstrap, MemberUrl.texts(config.advertisePeerUrls()))
+                        .peerUrls(members);
         List<String> advertised = MemberUrl.texts(config.advertisePeerUrls());
         if (!urls.equals(advertised) && !advertised.equals(List.of(DEFAULT_PEER_URL))) {
             warnings.add(

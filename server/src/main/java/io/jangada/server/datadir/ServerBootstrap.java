@@ -10,6 +10,7 @@ import io.jangada.embedded.internal.host.HostApplication;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
+import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
@@ -233,7 +234,11 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                 .create(config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION);
         MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
         recovering = disk;
-        NewCluster forced = forceNow ? ForceNewCluster.of(record, config) : null;
+        NewCluster forced =
+                forceNow
+                        ? new ForcedCluster(record, MemberUrl.texts(config.advertisePeerUrls()))
+                                .create()
+                        : null;
         return new RecoveryPlan(disk, walLimits(), () -> store.open(disk, !forceNow), forced);
     }
 
@@ -306,7 +311,8 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         long clusterId = storage.identity().clusterId();
         if (clusterId != record.clusterId()) {
             List<String> urls =
-                    ForceNewCluster.peerUrls(record, config, record.latestMembers(storage));
+                    new ForcedCluster(record, MemberUrl.texts(config.advertisePeerUrls()))
+                            .peerUrls(record.latestMembers(storage));
             KnownMember alone = new KnownMember(record.memberId(), config.name(), urls);
             return record.withClusterId(clusterId).withMode(Mode.FORCED, List.of(alone));
         }

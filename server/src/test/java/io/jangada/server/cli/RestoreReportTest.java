@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.node.Seed;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.BackupRestorer;
+import io.jangada.server.datadir.ServerRestore;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
 
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ final class RestoreReportTest {
                         _ -> {});
         InitialCluster cluster = InitialCluster.parse("c", "a=http://127.0.0.1:1", "t");
         return new RestoreReport(
-                new BackupRestorer(DIRECTORY, cluster, "a", snapshot, revisionBump, 2));
+                new ServerRestore(DIRECTORY, cluster, "a", snapshot, revisionBump, 2));
     }
 
     private static RestoreSpaceCheck free(long bytes) {
@@ -58,7 +58,7 @@ final class RestoreReportTest {
 
     @Test
     void refusesADiskThatHoldsTheKeysAndValuesButNotTheirSnapshot() throws Exception {
-        BackupRestorer restore = report(0).restore();
+        ServerRestore restore = report(0).restore();
         long needed = restore.measureSnapshot();
         assertThat(needed).isGreaterThan(restore.storeSize().dataBytes());
         free(needed).require(restore);

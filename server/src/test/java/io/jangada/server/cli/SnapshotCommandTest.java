@@ -17,16 +17,15 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.node.storage.FileDisk;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.BackupRestorer;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.RestoredDirectoryCheck;
 import io.jangada.server.datadir.ServerBootstrap;
 import io.jangada.server.datadir.ServerRecords;
+import io.jangada.server.datadir.ServerRestore;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -369,7 +368,7 @@ final class SnapshotCommandTest {
     }
 
     private ClusterRecord restored(ServerConfig config, long revisionBump) throws Exception {
-        return new BackupRestorer(config, BackupFile.read(backup, true, _ -> {}), revisionBump)
+        return new ServerRestore(config, BackupFile.read(backup, true, _ -> {}), revisionBump)
                 .run(_ -> {});
     }
 
@@ -405,7 +404,7 @@ final class SnapshotCommandTest {
             }
             assertThat(Files.readAllBytes(file)).isNotEqualTo(bytes);
             ClusterRecord other =
-                    new BackupRestorer(config("three"), BackupFile.read(file, true, _ -> {}), 0)
+                    new ServerRestore(config("three"), BackupFile.read(file, true, _ -> {}), 0)
                             .run(_ -> {});
             assertThat(other.clusterId()).isNotEqualTo(one.clusterId());
         }
@@ -542,8 +541,8 @@ final class SnapshotCommandTest {
     @Test
     void reportsADirectoryThatCannotBeCreated() throws Exception {
         Files.writeString(folder.resolve("a"), "a file");
-        BackupRestorer restore =
-                new BackupRestorer(config("a/data"), BackupFile.read(backup, true, _ -> {}), 0);
+        ServerRestore restore =
+                new ServerRestore(config("a/data"), BackupFile.read(backup, true, _ -> {}), 0);
         assertThatThrownBy(() -> restore.run(_ -> {}))
                 .isInstanceOf(StartupException.class)
                 .hasMessageStartingWith("cannot create data directory " + folder.resolve("a/data"));
@@ -553,17 +552,13 @@ final class SnapshotCommandTest {
     @Test
     void serverRejectsAnUnfinishedRestore() throws Exception {
         ServerConfig config = config("half");
-        BackupRestorer restore =
-                new BackupRestorer(config, BackupFile.read(backup, true, _ -> {}), 0);
-        BackupRestorer.DiskOpener failing =
-                directory -> {
-                    FileDisk.open(directory).close();
-                    throw new IOException("power cut");
-                };
-        assertThatThrownBy(() -> restore.run(failing, _ -> {}))
+        Path copy = Files.copy(backup, folder.resolve("copy"));
+        ServerRestore restore = new ServerRestore(config, BackupFile.read(copy, true, _ -> {}), 0);
+        Files.delete(copy);
+        assertThatThrownBy(() -> restore.run(_ -> {}))
                 .isInstanceOf(StartupException.class)
-                .hasMessage(
-                        "the restore into data directory %s did not finish; delete it and restore again: power cut"
+                .hasMessageStartingWith(
+                        "the restore into data directory %s did not finish; delete it and restore again: "
                                 .formatted(config.dataDir()));
         assertThatThrownBy(() -> ServerBootstrap.open(config))
                 .isInstanceOf(StartupException.class)
@@ -581,8 +576,7 @@ final class SnapshotCommandTest {
     void corruptionDuringRestoreLeavesItUnfinished() throws Exception {
         ServerConfig config = config("half");
         Path copy = Files.copy(backup, folder.resolve("copy"));
-        BackupRestorer restore =
-                new BackupRestorer(config, BackupFile.read(copy, true, _ -> {}), 0);
+        ServerRestore restore = new ServerRestore(config, BackupFile.read(copy, true, _ -> {}), 0);
         byte[] bytes = Files.readAllBytes(copy);
         bytes[600] ^= 1;
         Files.write(copy, bytes);

@@ -6,13 +6,14 @@ import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
+import io.jangada.node.storage.Identity;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,8 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Creates the data directory of one founding member of a new cluster from a backup. */
-final class BackupRestorer {
+/** The library's part of a restore: its checks of the backup, its ids and its marker. */
+final class LibraryRestore implements BackupRestorer.Target<IOException> {
     /** What an unused directory may hold: the lock of a failed start, or a file system's own. */
     private static final Set<String> HARMLESS_FILES = Set.of("lock", "lost+found");
 
@@ -33,8 +34,9 @@ final class BackupRestorer {
     private final Path directory;
     private final Path file;
     private final RestoreOptions options;
+    private String markerText = "";
 
-    BackupRestorer(MemberSettings settings, Path file, RestoreOptions options) {
+    LibraryRestore(MemberSettings settings, Path file, RestoreOptions options) {
         this.settings = settings;
         this.directory = settings.directory();
         this.file = Arguments.requireNonNull("backup", file);
@@ -51,26 +53,36 @@ final class BackupRestorer {
         BackupReport report = BackupReport.of(file);
         BackupInfo backup = report.requireSound();
         checkMatchesSettings(backup);
-        requireRoom(backup.stateBytes(), freeBytes());
+        requireRoom(backup.stateBytes(), BackupRestorer.freeBytes(directory));
         if (!(machine
                 instanceof DurableStateMachine)) { // A trial would fill the machine's own files.
             report.loadInto(machine, call).requireSound();
         }
         call.throwIfAborted();
-        LibraryDirectory locked = new LibraryDirectory(directory);
-        try (locked) {
-            locked.lock();
-            requireEmpty(); // A member may have run here since the first check.
-            try {
-                write(locked, backup);
-            } catch (IOException | RuntimeException failure) {
-                throw undo(failure);
-            }
+        ClusterRecord record =
+                LibraryRecords.founding(
+                        settings.cluster(),
+                        clusterId(backup),
+                        settings.config().self(),
+                        settings.founders());
+        LogPosition start =
+                new LogPosition(
+                        backup.index() + options.skippedIndexes(),
+                        backup.term() + options.skippedTerms());
+        markerText = backup + "\n";
+        try (LibraryDirectory target = new LibraryDirectory(directory)) {
+            new BackupRestorer(record, backup.clusterVersion(), start)
+                    .restore(target, this, () -> openState(backup));
         }
         return backup;
     }
 
-    private void requireEmpty() throws IOException {
+    private Image openState(BackupInfo backup) throws IOException {
+        return BackupReader.open(file, new NodeBackupDecoder()).state(backup.sha256(), bytes -> {});
+    }
+
+    @Override
+    public void requireEmpty() throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
@@ -101,16 +113,6 @@ final class BackupRestorer {
         }
     }
 
-    private long freeBytes() {
-        Path existing = directory.toAbsolutePath();
-        while (!Files.isDirectory(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        // Some network file systems report no size at all.
-        boolean known = existing.toFile().getTotalSpace() > 0;
-        return known ? existing.toFile().getUsableSpace() : Long.MAX_VALUE;
-    }
-
     private void checkMatchesSettings(BackupInfo backup) throws IOException {
         String expected = Objects.requireNonNullElse(options.sourceCluster(), settings.cluster());
         if (!backup.cluster().equals(expected)) {
@@ -126,30 +128,14 @@ final class BackupRestorer {
         }
     }
 
-    private void write(LibraryDirectory locked, BackupInfo backup) throws IOException {
-        Path marker = directory.resolve(DataDirectory.RESTORING);
-        DurableText.write(marker, backup + "\n");
-        ClusterRecord record =
-                LibraryRecords.founding(
-                        settings.cluster(),
-                        clusterId(backup),
-                        settings.config().self(),
-                        settings.founders());
-        locked.writeRecord(record);
-        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
-            Image state = reader.state(backup.sha256(), bytes -> {});
-            Disk disk = locked.openMemberDisk();
-            Seed.bootstrap(
-                    disk,
-                    record.expectedIdentity(),
-                    record.initialConfiguration(),
-                    state,
-                    backup.clusterVersion(),
-                    new LogPosition(
-                            backup.index() + options.skippedIndexes(),
-                            backup.term() + options.skippedTerms()));
-        }
-        Files.delete(marker);
+    @Override
+    public void begin() throws IOException {
+        DurableText.write(directory.resolve(DataDirectory.RESTORING), markerText);
+    }
+
+    @Override
+    public void finish(Identity identity) throws IOException {
+        Files.delete(directory.resolve(DataDirectory.RESTORING));
         DurableText.force(directory);
     }
 
@@ -165,8 +151,9 @@ final class BackupRestorer {
                                 options.token()));
     }
 
-    /** Deletes what {@link #write} has created, the marker last. */
-    private IOException undo(Exception cause) {
+    /** Deletes what the restore has created, the marker last. */
+    @Override
+    public IOException onFailure(Exception cause) {
         String failed = "the restore into directory " + directory + " failed: " + cause;
         try {
             for (String name :

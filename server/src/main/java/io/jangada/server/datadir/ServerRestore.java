@@ -3,12 +3,12 @@ package io.jangada.server.datadir;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
+import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.node.Chance;
+import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.Image;
-import io.jangada.node.Seed;
-import io.jangada.node.storage.Disk;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
@@ -23,14 +23,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
 /**
- * Creates the data directory of one member of a new cluster from a backup, or from a snapshot of
- * etcd.
+ * The server's part of a restore from a backup or a snapshot of etcd: its IDs, its store and its
+ * files.
  *
  * <p>Every member has to be restored from the same backup with the same flags. The backup, the
  * revision bump and the cluster version are part of all IDs, so the new cluster rejects a member
@@ -43,17 +41,18 @@ import java.util.function.LongConsumer;
  * @param clusterVersion the version at which the new cluster starts; at least that of the backup.
  *     From version 2 on, the first start loads the store into the storage engine.
  */
-public record BackupRestorer(
+public record ServerRestore(
         Path directory,
         InitialCluster cluster,
         String name,
         RestoreSource backup,
         long revisionBump,
-        int clusterVersion) {
+        int clusterVersion)
+        implements BackupRestorer.Target<StartupException> {
     private static final int DIGEST_BYTES = 8;
 
     /** Restores the member that {@code config} describes. */
-    public BackupRestorer(ServerConfig config, RestoreSource backup, long revisionBump) {
+    public ServerRestore(ServerConfig config, RestoreSource backup, long revisionBump) {
         this(
                 config.dataDir(),
                 config.cluster(),
@@ -63,56 +62,54 @@ public record BackupRestorer(
                 config.maxClusterVersion());
     }
 
-    /** Opens the {@code member} subdirectory as the disk to write to. */
-    @FunctionalInterface
-    public interface DiskOpener {
-        Disk open(Path directory) throws IOException;
-    }
-
     /** Restores the backup, and reports the number of bytes read so far to {@code onProgress}. */
     public ClusterRecord run(LongConsumer onProgress) throws StartupException {
-        return run(FileDisk::open, onProgress);
+        checkClusterVersion();
+        ClusterRecord record = ServerRecords.ofInitialMember(cluster, name, restoreDigest());
+        new BackupRestorer(record, clusterVersion, new LogPosition(1, 1))
+                .restore(
+                        new ServerDirectory(directory.toAbsolutePath()),
+                        this,
+                        () -> ServerStateMachine.snapshotOfStore(snapshot(onProgress)));
+        return record;
     }
 
-    public ClusterRecord run(DiskOpener disks, LongConsumer onProgress) throws StartupException {
+    @Override
+    public void requireEmpty() throws StartupException {
         checkEmpty(directory);
-        checkClusterVersion();
-        ClusterRecord bootstrap = ServerRecords.ofInitialMember(cluster, name, restoreDigest());
+    }
+
+    @Override
+    public void begin() throws IOException, StartupException {
         Path absolute = directory.toAbsolutePath();
         try {
             FileDisk.create(absolute);
         } catch (IOException failed) {
             throw new StartupException("cannot create data directory " + directory, failed);
         }
-        try {
-            new DirectoryLayout(absolute).arrange();
-            // A server refuses the directory until this marker is deleted below.
-            MirroredText restoring = MirroredText.of(absolute, DataDirectory.RESTORING);
-            restoring.write("of " + backup.file() + "\n");
-            new ServerDirectory(absolute).writeRecord(bootstrap);
-            long incarnation = Chance.system().bits();
-            Seed.bootstrap(
-                    disks.open(absolute.resolve(DataDirectory.MEMBER)),
-                    Identity.expected(
-                            bootstrap.clusterId(),
-                            bootstrap.memberId(),
-                            incarnation,
-                            bootstrap.initialCluster()),
-                    bootstrap.initialConfiguration(),
-                    ServerStateMachine.snapshotOfStore(snapshot(onProgress)),
-                    clusterVersion);
-            if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
-                MirroredText.of(absolute, ServerDirectory.RESTORED_FOR_ENGINE).write("");
-            }
-            new EtcdPlaceholders(absolute).write(incarnation);
-            restoring.delete();
-        } catch (UncheckedIOException | IOException failed) {
-            throw new StartupException(
-                    "the restore into data directory %s did not finish; delete it and restore again"
-                            .formatted(directory),
-                    failed);
+        new DirectoryLayout(absolute).arrange();
+        MirroredText.of(absolute, DataDirectory.RESTORING).write("of " + backup.file() + "\n");
+    }
+
+    @Override
+    public void finish(Identity identity) throws IOException {
+        Path absolute = directory.toAbsolutePath();
+        if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
+            MirroredText.of(absolute, ServerDirectory.RESTORED_FOR_ENGINE).write("");
         }
-        return bootstrap;
+        new EtcdPlaceholders(absolute).write(identity.incarnation());
+        MirroredText.of(absolute, DataDirectory.RESTORING).delete();
+    }
+
+    @Override
+    public StartupException onFailure(Exception cause) {
+        if (cause instanceof RuntimeException bug && !(cause instanceof UncheckedIOException)) {
+            throw bug;
+        }
+        return new StartupException(
+                "the restore into data directory %s did not finish; delete it and restore again"
+                        .formatted(directory),
+                cause);
     }
 
     /** Refuses a cluster version whose members could not read the backup's store. */
@@ -157,18 +154,13 @@ public record BackupRestorer(
 
     /** A digest that identifies the initial state of the restored cluster. */
     private String restoreDigest() {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            String state = backup.sha256() + " " + revisionBump;
-            if (clusterVersion > backup.clusterVersion()) {
-                // Version 0.4.0 restores the same file at version 1, with the digest of the above.
-                state += " " + clusterVersion;
-            }
-            byte[] digest = sha.digest(state.getBytes(StandardCharsets.US_ASCII));
-            return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
+        String state = backup.sha256() + " " + revisionBump;
+        if (clusterVersion > backup.clusterVersion()) {
+            // Version 0.4.0 restores the same file at version 1, with the digest of the above.
+            state += " " + clusterVersion;
         }
+        byte[] digest = Sha256.newDigest().digest(state.getBytes(StandardCharsets.US_ASCII));
+        return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
     }
 
     public static void checkEmpty(Path directory) throws StartupException {

@@ -1,0 +1,95 @@
+package io.jangada.embedded.internal.offline;
+
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.StorageReader;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Inspection;
+import io.jangada.transport.IncarnationFile;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Reads a stopped member's directory once, as a start would, without changing it. A subclass adds
+ * one product's record, state machine and texts.
+ */
+public abstract class DirectoryVerifier<E extends Exception> {
+    protected final Path directory;
+    private final List<Finding> findings = new ArrayList<>();
+
+    protected DirectoryVerifier(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Locks {@code disk}, the read-only {@code member/}, until the caller closes it. */
+    protected final VerifiedDirectory verify(Disk disk) throws IOException, E {
+        ClusterRecord record = checkRecord();
+        try {
+            IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
+        } catch (IOException damaged) {
+            add(Finding.Effect.IGNORED, DataDirectory.PEERS + ": " + describePeersDamage(damaged));
+        }
+        Inspection storage = inspect(disk, record);
+        checkMachine(new VerifiedDirectory(directory, record, storage, findings));
+        Consumer<Finding> reworded = finding -> add(finding.effect(), reword(finding.what()));
+        storage.findings().forEach(reworded);
+        StorageReader reader = new StorageReader(disk, storage);
+        reader.checkBoots(reworded);
+        checkContents(reader, findings::add);
+        return new VerifiedDirectory(directory, record, storage, findings);
+    }
+
+    /** Reads only the storage. */
+    public final Inspection inspect(Disk disk, @Nullable ClusterRecord record)
+            throws IOException, E {
+        Identity expected = record == null ? null : record.expectedIdentity();
+        boolean alone = record != null && record.isOnlyMember();
+        Supplier<Position> openMachine = machineOpener();
+        try {
+            return openMachine == null
+                    ? Inspection.of(disk, expected, alone)
+                    : Inspection.of(disk, expected, alone, openMachine);
+        } catch (Disk.InUse running) {
+            throw inUse(running);
+        } catch (OverlappingFileLockException reading) {
+            throw new IOException("another thread is reading the directory", reading);
+        }
+    }
+
+    protected final void add(Finding.Effect effect, String what) {
+        findings.add(new Finding(effect, what));
+    }
+
+    /** Reports what is wrong with the record. Returns null if it is missing or unreadable. */
+    protected abstract @Nullable ClusterRecord checkRecord();
+
+    /** Returns null unless the state machine is durable. It is opened under the lock. */
+    protected abstract @Nullable Supplier<Position> machineOpener();
+
+    /** Checks the files of a durable state machine. */
+    protected void checkMachine(VerifiedDirectory soFar) {}
+
+    /** Checks what only the product can parse, such as the state in the newest snapshot. */
+    protected abstract void checkContents(StorageReader reader, Consumer<Finding> findings)
+            throws IOException;
+
+    /** Adapts the storage's advice to the product. */
+    protected String reword(String finding) {
+        return finding;
+    }
+
+    protected abstract String describePeersDamage(IOException cause);
+
+    protected abstract E inUse(Disk.InUse cause);
+}

@@ -1,0 +1,172 @@
+package io.jangada.server.cli;
+
+import io.jangada.api.internal.ProgressLine;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.offline.DirectoryVerifier;
+import io.jangada.embedded.internal.offline.VerifiedDirectory;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Recording;
+import io.jangada.node.StorageReader;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.DirectoryLayout;
+import io.jangada.server.datadir.ForeignDataCheck;
+import io.jangada.server.datadir.ServerDirectory;
+import io.jangada.server.datadir.StoreInspection;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The server's part of a verification: its record, its store, its flight recorder and its texts.
+ */
+final class ServerVerifier extends DirectoryVerifier<StartupException> {
+    /**
+     * @param snapshot null if the newest snapshot has no store that can be parsed
+     */
+    record Report(
+            VerifiedDirectory directory, StoreInspection store, @Nullable SnapshotCheck snapshot) {}
+
+    private final boolean withBlackBox;
+    private final ProgressLine progress = ProgressLine.onStderr();
+    private StoreInspection store = StoreInspection.NONE;
+    private @Nullable SnapshotCheck snapshot;
+
+    ServerVerifier(Path directory, boolean withBlackBox) {
+        super(directory);
+        this.withBlackBox = withBlackBox;
+    }
+
+    /** Throws if this is not a data directory, or a server is running on it. */
+    Report report() throws StartupException {
+        ForeignDataCheck.checkOffline(directory);
+        requireMemberData();
+        Path member = directory.resolve(DataDirectory.MEMBER);
+        try (Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
+            VerifiedDirectory verified = verify(disk);
+            return new Report(verified, store, snapshot);
+        } catch (IOException | EngineException failed) {
+            throw new StartupException("data directory " + directory + " cannot be read", failed);
+        } finally {
+            progress.close();
+        }
+    }
+
+    private void requireMemberData() throws StartupException {
+        if (Files.isRegularFile(directory)) {
+            throw new StartupException(
+                    "%s is a file, not a data directory; to check a backup, run: jangada snapshot status %1$s"
+                            .formatted(directory));
+        }
+        String[] files = directory.resolve(DataDirectory.MEMBER).toFile().list();
+        String advice = "; give the directory that is the server's --data-dir";
+        if (!Files.isDirectory(directory.resolve(DataDirectory.MEMBER))) {
+            throw new StartupException(
+                    directory
+                            + " is not a data directory: it has no subdirectory \"member\""
+                            + advice);
+        }
+        if (files != null && files.length == 0) {
+            throw new StartupException(
+                    directory
+                            + " is not a data directory: its subdirectory \"member\" is empty"
+                            + advice);
+        }
+    }
+
+    @Override
+    protected @Nullable ClusterRecord checkRecord() {
+        ClusterRecord record = null;
+        try {
+            DirectoryLayout layout = new DirectoryLayout(directory);
+            record = layout.readBootstrap();
+            if (layout.isBootstrapDamaged()) {
+                add(Finding.Effect.MENDED, "member/cluster: the file is damaged");
+            }
+            if (record == null) {
+                add(
+                        Finding.Effect.NOTED,
+                        "cluster: the file is missing, as in versions before 0.3.0; the"
+                                + " server uses its flags instead");
+            }
+        } catch (StartupException unreadable) {
+            add(Finding.Effect.REFUSED, unreadable.userMessage());
+        }
+        if (new ServerDirectory(directory).hasUnfinishedRestore()) {
+            add(Finding.Effect.REFUSED, RecoveryAdvice.UNFINISHED_RESTORE);
+        }
+        return record;
+    }
+
+    @Override
+    protected String describePeersDamage(IOException cause) {
+        return "the file cannot be read";
+    }
+
+    @Override
+    protected StartupException inUse(Disk.InUse cause) {
+        return new StartupException(cause.getMessage() + "; stop it first");
+    }
+
+    @Override
+    protected Supplier<Position> machineOpener() {
+        return () -> {
+            store =
+                    StoreInspection.of(
+                            directory, text -> progress.update(() -> "jangada: " + text));
+            return store.position();
+        };
+    }
+
+    @Override
+    protected void checkContents(StorageReader reader, Consumer<Finding> findings)
+            throws IOException {
+        snapshot = SnapshotCheck.of(reader, findings);
+        if (withBlackBox) {
+            checkBlackBox(directory.resolve(ServerDirectory.BLACK_BOX));
+        }
+    }
+
+    @Override
+    protected void checkMachine(VerifiedDirectory soFar) {
+        if (store.corruption() != null) {
+            add(
+                    soFar.hasOtherVoters() ? Finding.Effect.UNUSED : Finding.Effect.REFUSED,
+                    RecoveryAdvice.CORRUPT_STORE + store.corruption());
+        } else if (store.contents() != null && StoreInspection.hasDerivableDamage(directory)) {
+            add(Finding.Effect.MENDED, RecoveryAdvice.DAMAGED_CURRENT);
+        }
+        Identity identity = soFar.storage().identity();
+        try {
+            if (identity != null) {
+                store.checkOwner(directory, identity);
+            }
+        } catch (StartupException foreign) {
+            add(Finding.Effect.REFUSED, foreign.userMessage());
+        }
+    }
+
+    private void checkBlackBox(Path file) {
+        if (!Files.exists(file)) {
+            add(Finding.Effect.NOTED, "blackbox: the file does not exist");
+            return;
+        }
+        switch (Recording.read(file)) {
+            case Recording.Unusable(String reason) ->
+                    add(Finding.Effect.IGNORED, "blackbox: " + reason);
+            case Recording.Found found ->
+                    found.damages()
+                            .forEach(line -> add(Finding.Effect.IGNORED, "blackbox: " + line));
+        }
+    }
+}
