@@ -9,7 +9,7 @@ import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.cli.SnapshotCommand;
 import io.jangada.server.cli.VerifyCommand;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.member.ProcessTerminator;
 
@@ -34,7 +34,7 @@ import java.util.Objects;
             CertificatesCommand.class
         },
         description = "A replicated key-value database that speaks the etcd v3 API.",
-        version = "jangada " + Version.JANGADA + ", etcd API " + Version.SERVER,
+        version = "jangada " + ReportedVersions.JANGADA + ", etcd API " + ReportedVersions.SERVER,
         mixinStandardHelpOptions = true)
 public final class Main {
     /** The exit status after a usage or start-up error. */

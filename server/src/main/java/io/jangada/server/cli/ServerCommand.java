@@ -7,7 +7,7 @@ import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.StoreDirectory;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.member.Logging;
 import io.jangada.server.member.MemberHeap;
 import io.jangada.server.member.MemberSupervisor;
@@ -107,8 +107,8 @@ public final class ServerCommand implements Callable<Integer> {
     /** The first line is etcd's, because deployment tools parse it. */
     @SuppressWarnings("SystemOut")
     private static void printVersion() {
-        System.out.println("etcd Version: " + Version.SERVER);
-        System.out.println("Jangada Version: " + Version.JANGADA);
+        System.out.println("etcd Version: " + ReportedVersions.SERVER);
+        System.out.println("Jangada Version: " + ReportedVersions.JANGADA);
         System.out.println("Java Version: " + Runtime.version());
     }
 

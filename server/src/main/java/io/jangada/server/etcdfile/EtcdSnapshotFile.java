@@ -9,7 +9,7 @@ import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.bbolt.DamagedFileException;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.log.ExceptionMessages;
 
 import java.io.IOException;
@@ -213,7 +213,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
         if (contents.isJangadaBackup()) {
             // The same columns and meanings as for a backup in Jangada's own format.
             return new SnapshotStatus(
-                    contents.hash(), revision(), keys(), fileBytes, Version.STORAGE);
+                    contents.hash(), revision(), keys(), fileBytes, ReportedVersions.STORAGE);
         }
         String version = contents.storageVersion();
         long keys =

@@ -24,8 +24,8 @@ import io.jangada.server.etcd.cluster.MemberChangeValidator;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.etcd.state.ServerStateMachine;
-import io.jangada.server.etcd.state.Version;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.memory.MemoryAccount;
@@ -200,7 +200,7 @@ public final class MemberServer implements AutoCloseable {
                     transport,
                     stop,
                     attributes::name,
-                    VersionSupport.of(Version.JANGADA, config.maxClusterVersion()));
+                    VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion()));
         } catch (UncheckedIOException unbound) {
             throw new StartupException(
                     "cannot listen for peers on " + MemberUrl.join(config.listenPeerUrls()),

@@ -4,7 +4,7 @@ import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.memory.MemoryBudget;
 
 import java.lang.System.Logger.Level;
@@ -20,8 +20,8 @@ final class StartSummary {
         Manifest snapshot = storage.snapshot();
         List<String> fields =
                 List.of(
-                        "version=" + Version.JANGADA,
-                        "etcd-api=" + Version.SERVER,
+                        "version=" + ReportedVersions.JANGADA,
+                        "etcd-api=" + ReportedVersions.SERVER,
                         "java=" + Runtime.version(),
                         "name=" + quoted(config.name()),
                         "member-id=" + storage.identity().memberId(),

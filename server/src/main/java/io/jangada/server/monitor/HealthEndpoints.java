@@ -7,7 +7,7 @@ import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.http.RequestTarget;
 import io.jangada.server.http.RouteHandler;
@@ -117,7 +117,7 @@ public final class HealthEndpoints {
     }
 
     private static void version(HttpExchange exchange) {
-        exchange.respond(HttpResponseStatus.OK, HttpExchange.JSON, Version.JSON);
+        exchange.respond(HttpResponseStatus.OK, HttpExchange.JSON, ReportedVersions.JSON);
     }
 
     private void metrics(HttpExchange exchange) {

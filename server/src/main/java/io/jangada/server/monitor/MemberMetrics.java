@@ -6,7 +6,7 @@ import io.jangada.raft.Status;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.etcd.session.SessionMetrics;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.JvmMetrics;
@@ -71,7 +71,7 @@ public final class MemberMetrics {
                 "jangada_build_info",
                 "The version of Jangada in the label 'version'; the value is always 1.",
                 "version",
-                Version.JANGADA);
+                ReportedVersions.JANGADA);
         JvmMetrics.write(out);
         ProcessMetrics.write(out);
         return out.toString();
@@ -101,13 +101,13 @@ public final class MemberMetrics {
                 "etcd_server_version",
                 "Which version is running. 1 for 'server_version' label with current version.",
                 "server_version",
-                Version.SERVER);
+                ReportedVersions.SERVER);
         out.info(
                 "etcd_cluster_version",
                 "Which version is running. 1 for 'cluster_version' label with current cluster"
                         + " version",
                 "cluster_version",
-                Version.CLUSTER.substring(0, Version.CLUSTER.lastIndexOf('.')));
+                ReportedVersions.CLUSTER.substring(0, ReportedVersions.CLUSTER.lastIndexOf('.')));
         out.counter(
                 "etcd_server_leader_changes_seen_total",
                 "The number of leader changes seen.",

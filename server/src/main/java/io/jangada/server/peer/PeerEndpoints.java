@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
 import io.jangada.server.etcd.state.MemberView;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
@@ -73,7 +73,7 @@ public final class PeerEndpoints {
             return refusal;
         }
         return path.equals("/version")
-                ? response(HttpResponseStatus.OK, JSON, Version.JSON)
+                ? response(HttpResponseStatus.OK, JSON, ReportedVersions.JSON)
                 : listMembers();
     }
 

@@ -7,7 +7,7 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 
@@ -235,8 +235,8 @@ final class FlagValuesTest {
         CommandResult result = CommandResult.run("server", "--name", "a", flag);
         assertThat(result.exit()).isZero();
         assertThat(result.out())
-                .startsWith("etcd Version: " + Version.SERVER + "\n")
-                .contains("Jangada Version: " + Version.JANGADA + "\n");
+                .startsWith("etcd Version: " + ReportedVersions.SERVER + "\n")
+                .contains("Jangada Version: " + ReportedVersions.JANGADA + "\n");
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -138,7 +138,9 @@ final class ClusterVersionTest {
             VersionedStatus status =
                     client.versionedStatus("http://127.0.0.1:" + member.address().getPort());
             assertThat(status)
-                    .isEqualTo(new VersionedStatus(status.status(), Version.JANGADA, cluster, max));
+                    .isEqualTo(
+                            new VersionedStatus(
+                                    status.status(), ReportedVersions.JANGADA, cluster, max));
         }
         assertThat(member.body("/metrics").lines())
                 .contains(

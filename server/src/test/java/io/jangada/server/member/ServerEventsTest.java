@@ -18,7 +18,7 @@ import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
@@ -64,7 +64,7 @@ final class ServerEventsTest {
                 .singleElement()
                 .asString()
                 .contains(
-                        " version=" + Version.JANGADA + " ",
+                        " version=" + ReportedVersions.JANGADA + " ",
                         " name=default member-id=" + Long.toHexString(id) + " cluster-id=",
                         " data-dir=\"" + folder.resolve("my data") + "\" ",
                         " advertise-client-urls=http://127.0.0.1:9 ",

@@ -25,7 +25,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 
@@ -322,7 +322,9 @@ final class MemberMetricsTest {
         assertThat(metrics.value("jvm_threads_peak"))
                 .isGreaterThanOrEqualTo(metrics.value("jvm_threads_current"))
                 .isLessThanOrEqualTo(metrics.value("jvm_threads_started_total"));
-        assertThat(metrics.value("jangada_build_info{version=\"" + Version.JANGADA + "\"}"))
+        assertThat(
+                        metrics.value(
+                                "jangada_build_info{version=\"" + ReportedVersions.JANGADA + "\"}"))
                 .isOne();
     }
 }

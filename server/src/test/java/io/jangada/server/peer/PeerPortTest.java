@@ -3,7 +3,7 @@ package io.jangada.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -106,7 +106,7 @@ public final class PeerPortTest {
         TestCertificates certificates = new TestCertificates(folder).member("db").client("alice");
         int port = FreePorts.free();
         try (TestMember _ = TestMember.start(data, certificates.secureSingleMemberFlags(port))) {
-            assertThat(getVersion(certificates, "db", port)).isEqualTo(Version.JSON);
+            assertThat(getVersion(certificates, "db", port)).isEqualTo(ReportedVersions.JSON);
             assertThatThrownBy(() -> getVersion(certificates, "alice", port))
                     .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> getVersion(certificates, null, port))

@@ -6,7 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.it.deploy.LocalContainers.Container;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.TestProcess;
@@ -45,7 +45,8 @@ final class ComposeIT {
         assertThat(services).hasSize(3);
         for (JsonElement each : services.values()) {
             JsonObject service = each.getAsJsonObject();
-            assertThat(service.get("image").getAsString()).isEqualTo("jangada:" + Version.JANGADA);
+            assertThat(service.get("image").getAsString())
+                    .isEqualTo("jangada:" + ReportedVersions.JANGADA);
             assertThat(service.get("mem_limit").getAsLong()).isEqualTo(1L << 30);
             assertThat(service.getAsJsonArray("ports"))
                     .extracting(port -> port.getAsJsonObject().get("host_ip").getAsString())

@@ -2,7 +2,7 @@ package io.jangada.server.it.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
 import io.jangada.testing.Tools;
@@ -34,8 +34,9 @@ final class HelmValuesIT {
                 TestProcess.run(folder, List.of("helm", "lint", "--strict", chart, IMAGE));
         assertThat(lint.status()).as(lint.out()).isZero();
         assertThat(template("jangada", "replicas=3").out())
-                .contains("image: \"registry.example:5000/jangada:" + Version.JANGADA + "\"")
-                .contains("helm.sh/chart: jangada-" + Version.JANGADA + "\n")
+                .contains(
+                        "image: \"registry.example:5000/jangada:" + ReportedVersions.JANGADA + "\"")
+                .contains("helm.sh/chart: jangada-" + ReportedVersions.JANGADA + "\n")
                 .doesNotContain("--max-cluster-version");
     }
 

@@ -10,7 +10,7 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.VersionedStatus;
 import io.jangada.node.ClusterVersion;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.it.membership.JoiningMember;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
@@ -111,7 +111,7 @@ final class RollingUpgradeIT {
         stopUntilItNeedsASnapshot(0);
         startNew(0);
         assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
-        assertThat(status(0).jangadaVersion()).isEqualTo(Version.JANGADA);
+        assertThat(status(0).jangadaVersion()).isEqualTo(ReportedVersions.JANGADA);
         assertThat(status(1).jangadaVersion()).isEqualTo(previous == V0_4_0 ? "" : "0.5.0");
         moveLeaderTo(1);
         workload.sendOtherCommands(0);

@@ -9,7 +9,7 @@ import io.jangada.server.backup.StoreBackupHeader;
 import io.jangada.server.bbolt.BboltWriter;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.etcdfile.EtcdSnapshotWriter;
 
 import java.util.function.BooleanSupplier;
@@ -90,7 +90,7 @@ record BackupEncoder(
                         measured.keys(),
                         bytes,
                         index,
-                        Version.STORAGE,
+                        ReportedVersions.STORAGE,
                         version);
         return () -> header.stream(snapshot.reopen());
     }

@@ -18,8 +18,8 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
-import io.jangada.server.etcd.state.Version;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.memory.HeapCost;
 import io.jangada.server.memory.MemoryKind;
@@ -312,7 +312,7 @@ final class BackupSender {
                     SnapshotResponse.newBuilder()
                             .setRemainingBytes(source.remainingBytes())
                             .setBlob(UnsafeByteOperations.unsafeWrap(chunk.buffer()))
-                            .setVersion(Version.STORAGE)
+                            .setVersion(ReportedVersions.STORAGE)
                             .build());
         }
 

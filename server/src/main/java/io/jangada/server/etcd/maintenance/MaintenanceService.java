@@ -42,7 +42,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.Version;
+import io.jangada.server.etcd.state.ReportedVersions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +87,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         StatusResponse.Builder answer =
                 StatusResponse.newBuilder()
                         .setHeader(executor.header(replica.store().revision()))
-                        .setVersion(Version.SERVER)
-                        .setStorageVersion(Version.STORAGE)
+                        .setVersion(ReportedVersions.SERVER)
+                        .setStorageVersion(ReportedVersions.STORAGE)
                         .setDbSize(replica.storeBytes())
                         .setDbSizeInUse(replica.storeBytes())
                         .setDbSizeQuota(replica.quotaBytes())
@@ -100,7 +100,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                         .setUnknownFields(
                                 new StatusVersions(
-                                                Version.JANGADA,
+                                                ReportedVersions.JANGADA,
                                                 replica.clusterVersion(),
                                                 replica.maxClusterVersion())
                                         .toFields());

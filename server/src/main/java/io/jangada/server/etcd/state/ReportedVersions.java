@@ -4,7 +4,7 @@ package io.jangada.server.etcd.state;
  * Jangada's version and the etcd version that the server reports. The latter is a plain version
  * number, because clients use it to decide which requests to send.
  */
-public final class Version {
+public final class ReportedVersions {
     /** The version of Jangada itself. The other constants are etcd versions. */
     public static final String JANGADA = "0.6.0";
 
@@ -17,5 +17,5 @@ public final class Version {
             "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
                     .formatted(SERVER, CLUSTER, STORAGE);
 
-    private Version() {}
+    private ReportedVersions() {}
 }
