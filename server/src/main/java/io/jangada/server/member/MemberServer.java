@@ -109,7 +109,8 @@ public final class MemberServer implements AutoCloseable {
                         config.learnersMax(),
                         connected);
         MemberChangeExecutor reconfiguring =
-                new MemberChangeExecutor(replica, rules, nodeConfig.requestTimeout());
+                new MemberChangeExecutor(
+                        replica, rules, host.environment(), nodeConfig.requestTimeout());
         MemberServices.RaftSide raft =
                 new MemberServices.RaftSide(
                         node,

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.cluster;
 
+import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChanger;
 import io.jangada.embedded.internal.membership.MembershipChanger.Attempt;
@@ -15,7 +16,6 @@ import io.jangada.transport.Addresses;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -25,15 +25,20 @@ public final class MemberChangeExecutor {
 
     private final Replica replica;
     private final MemberChangeValidator validator;
+    private final HostEnvironment environment;
     private final long timeoutNanos;
 
     /**
      * @param timeoutNanos how long a change is retried
      */
     public MemberChangeExecutor(
-            Replica replica, MemberChangeValidator validator, long timeoutNanos) {
+            Replica replica,
+            MemberChangeValidator validator,
+            HostEnvironment environment,
+            long timeoutNanos) {
         this.replica = replica;
         this.validator = validator;
+        this.environment = environment;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -44,7 +49,7 @@ public final class MemberChangeExecutor {
     }
 
     private final class Execution implements MembershipChanger.Rules<EtcdError> {
-        private final long deadlineNanos = System.nanoTime() + timeoutNanos;
+        private final long deadlineNanos = environment.clock().now() + timeoutNanos;
         private final MembershipChange change;
         private final Consumer<Members> onChanged;
         private final Consumer<EtcdError> onError;
@@ -128,12 +133,14 @@ public final class MemberChangeExecutor {
 
         /** Retries after a pause, or fails with {@code error} if the deadline has passed. */
         private void retry(EtcdError error) {
-            if (System.nanoTime() - deadlineNanos >= 0) {
+            if (environment.clock().now() - deadlineNanos >= 0) {
                 onError.accept(error);
                 return;
             }
-            Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            later.execute(this::attempt);
+            var _ =
+                    environment
+                            .timer()
+                            .schedule(this::attempt, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }
