@@ -12,12 +12,14 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.log.ExceptionMessages;
 import io.jangada.server.member.ProcessTerminator;
+import io.jangada.server.memory.MemoryBudget;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The entry point of the server, the demo and the offline tools for data directories and backups.
@@ -84,14 +86,18 @@ public final class Main {
      */
     private static int serve(List<String> flags) throws InterruptedException {
         ServerOutput output = new ServerOutput(flags);
+        AtomicReference<MemoryBudget> budget = new AtomicReference<>(MemoryBudget.ofJvm());
         try {
-            return ServerCommand.serve(flags, output);
+            return ServerCommand.serve(flags, output, budget::set);
         } catch (StartupException refused) {
             output.reportStartFailure(refused.userMessage());
             return refused.isRemoved() ? ProcessTerminator.EXIT_REMOVED : EXIT_FAILURE;
         } catch (RuntimeException | Error unexpected) { // The member's threads would keep running.
             output.reportStartFailure(
-                    ProcessTerminator.explain("the start failed: " + unexpected, unexpected));
+                    ProcessTerminator.explain(
+                            Objects.requireNonNull(budget.get()),
+                            "the start failed: " + unexpected,
+                            unexpected));
             return EXIT_FAILURE;
         }
     }

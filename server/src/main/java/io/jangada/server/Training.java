@@ -10,6 +10,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
+import io.jangada.server.memory.MemoryBudget;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -136,7 +137,7 @@ public final class Training {
                         return read();
                     }
                 });
-        int _ = ServerCommand.serve(flags, new ServerOutput(flags));
+        int _ = ServerCommand.serve(flags, new ServerOutput(flags), _ -> {});
     }
 
     private static String freeUrl() throws IOException {
@@ -165,7 +166,8 @@ public final class Training {
                         "--snapshot-count=" + SNAPSHOT_ENTRIES,
                         "--snapshot-catchup-entries=0");
         return MemberServer.start(
-                ConfigLoader.load(Flags.read(flags, Map.of())), new ProcessTerminator());
+                ConfigLoader.load(Flags.read(flags, Map.of())),
+                new ProcessTerminator(MemoryBudget.ofJvm()));
     }
 
     /** A start that opens an engine loads other classes than one that creates it. */

@@ -13,6 +13,7 @@ import io.jangada.server.member.MemberHeap;
 import io.jangada.server.member.MemberSupervisor;
 import io.jangada.server.member.OutOfMemoryGuard;
 import io.jangada.server.member.ProcessTerminator;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.systemd.SystemdNotifier;
 
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 
 /** {@code jangada server}: runs one member until a signal stops it. */
 @Command(
@@ -50,11 +52,16 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartupException, InterruptedException {
-        return serve(arguments, new ServerOutput(arguments));
+        return serve(arguments, new ServerOutput(arguments), _ -> {});
     }
 
-    /** Runs the member, and returns the exit status when it has stopped. */
-    public static int serve(List<String> arguments, ServerOutput output)
+    /**
+     * Runs the member, and returns the exit status when it has stopped.
+     *
+     * @param onBudget receives the memory budget once it is known
+     */
+    public static int serve(
+            List<String> arguments, ServerOutput output, Consumer<MemoryBudget> onBudget)
             throws StartupException, InterruptedException {
         if (arguments.stream().anyMatch(argument -> argument.matches("--?(h|help)"))) {
             printHelp();
@@ -71,12 +78,13 @@ public final class ServerCommand implements Callable<Integer> {
         ServerConfig config = ConfigLoader.load(flags);
         MemberHeap heap =
                 MemberHeap.prepare(config, flags.isRepeatable(arguments, System.getenv()));
+        onBudget.accept(heap.budget());
         output.configure(config.log());
         config.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         heap.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
-        ProcessTerminator terminator = new ProcessTerminator();
+        ProcessTerminator terminator = new ProcessTerminator(heap.budget());
         OutOfMemoryGuard.install(terminator);
-        MemberSupervisor member = MemberSupervisor.start(config, terminator);
+        MemberSupervisor member = new MemberSupervisor(config, heap, terminator);
         Runnable stop =
                 () -> {
                     systemd.stopping();

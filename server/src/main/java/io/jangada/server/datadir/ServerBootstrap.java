@@ -50,6 +50,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                     + " started without it since; remove the flag";
 
     private final ServerConfig config;
+    private final MemoryBudget budget;
     private final StoreDirectory store;
     private final Path path;
     private final ServerDirectory directory;
@@ -59,18 +60,22 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     private @Nullable MonitoredDisk recovering;
 
-    private ServerBootstrap(ServerConfig config, StoreDirectory store) {
+    private ServerBootstrap(ServerConfig config, MemoryBudget budget, StoreDirectory store) {
         this.config = config;
+        this.budget = budget;
         this.store = store;
         this.path = config.dataDir();
         this.directory = new ServerDirectory(path);
         this.found = new DirectoryLayout(path);
     }
 
-    /** Like {@link #open(ServerConfig, StoreDirectory)}, but closes the store again. */
+    /**
+     * Like {@link #open(ServerConfig, MemoryBudget, StoreDirectory)}, but closes the store again.
+     */
     public static Host<?> open(ServerConfig config) throws StartupException {
-        try (StoreDirectory store = new StoreDirectory(config, null)) {
-            return open(config, store);
+        MemoryBudget budget = MemoryBudget.ofJvm();
+        try (StoreDirectory store = new StoreDirectory(config, budget, null)) {
+            return open(config, budget, store);
         }
     }
 
@@ -78,8 +83,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
      * Opens the host of the member that {@code config} describes, and {@code store}, which the
      * caller closes in any case.
      */
-    public static Host<?> open(ServerConfig config, StoreDirectory store) throws StartupException {
-        ServerBootstrap bootstrap = new ServerBootstrap(config, store);
+    public static Host<?> open(ServerConfig config, MemoryBudget budget, StoreDirectory store)
+            throws StartupException {
+        ServerBootstrap bootstrap = new ServerBootstrap(config, budget, store);
         Host<StartupException> host =
                 new Host<>(
                         bootstrap.directory,
@@ -243,9 +249,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     }
 
     /** Scales the WAL's queue and cache down to the heap. */
-    private static Limits walLimits() {
+    private Limits walLimits() {
         Limits defaults = Limits.DEFAULT;
-        RaftShare share = MemoryBudget.current().raftShare();
+        RaftShare share = budget.raftShare();
         return new Limits(
                 defaults.segmentBytes(),
                 defaults.identifierBytes(),

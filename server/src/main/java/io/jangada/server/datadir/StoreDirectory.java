@@ -80,8 +80,9 @@ public final class StoreDirectory implements AutoCloseable {
      *
      * @param corruption what the previous run in this process met in the engine, or null
      */
-    public StoreDirectory(ServerConfig config, @Nullable EngineException corruption) {
-        MemoryBudget budget = MemoryBudget.current();
+    public StoreDirectory(
+            ServerConfig config, MemoryBudget budget, @Nullable EngineException corruption) {
+
         this.config = config;
         this.corruption = corruption;
         this.path = config.dataDir().resolve(ServerDirectory.STORE);

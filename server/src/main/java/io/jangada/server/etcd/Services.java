@@ -44,6 +44,7 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.StateMemory;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
@@ -102,6 +103,7 @@ public final class Services {
      */
     public static Services of(
             Replica replica,
+            MemoryBudget budget,
             MemoryAccount memory,
             StateMemory state,
             CompactionProgress compactions,
@@ -116,7 +118,7 @@ public final class Services {
             BackupSettings backups,
             boolean timed) {
         Guard guard = new Guard(users.auth());
-        RequestExecutor calls = new RequestExecutor(replica, limits, guard, memory, state);
+        RequestExecutor calls = new RequestExecutor(replica, limits, guard, budget, memory, state);
 
         LockClaims claims = new LockClaims(replica);
         ClusterService cluster = new ClusterService(calls, reconfiguring);

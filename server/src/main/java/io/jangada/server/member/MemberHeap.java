@@ -12,8 +12,6 @@ import io.jangada.server.memory.JvmRestart;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryBudget.HeapSource;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -33,34 +31,36 @@ public final class MemberHeap {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Set while the process has the budget's heap, and may turn out to need the larger one. */
-    private static volatile @Nullable MemberHeap growable;
-
     private final ServerConfig config;
     private final long budgetBytes;
     private final List<String> warnings = new ArrayList<>();
     private volatile BooleanSupplier isStopping = () -> false;
 
-    private MemberHeap(ServerConfig config) {
+    private volatile MemoryBudget budget;
+
+    /** Set while the process has the budget's heap, and may turn out to need the larger one. */
+    private volatile boolean growable;
+
+    /** A heap that stays as it is. */
+    MemberHeap(ServerConfig config, MemoryBudget budget) {
+        this.budget = budget;
         this.config = config;
         this.budgetBytes =
                 MemoryBudget.totalBytes(config.memoryBudgetBytes(), HeapSizing.limitBytes());
     }
 
     /**
-     * Installs the process's {@link MemoryBudget}, or replaces the process and does not return.
-     * Call it before anything is logged or opened.
+     * Derives the process's {@link MemoryBudget}, or replaces the process and does not return. Call
+     * it before anything is logged or opened.
      *
      * @param canRestart whether a second JVM could read the same configuration
      */
     public static MemberHeap prepare(ServerConfig config, boolean canRestart) {
-        MemberHeap heap = new MemberHeap(config);
-        heap.install(
+        MemberHeap heap = new MemberHeap(config, MemoryBudget.ofJvm());
+        heap.deriveBudget(
                 HeapSizing.derivedHeapBytes() == 0 ? HeapSource.OPTIONS : heap.fit(canRestart));
-        heap.warnings.addAll(MemoryBudget.current().warnings());
-        if (MemoryBudget.current().heapSource() == HeapSource.BUDGET) {
-            growable = heap;
-        }
+        heap.warnings.addAll(heap.budget.warnings());
+        heap.growable = heap.budget.heapSource() == HeapSource.BUDGET;
         return heap;
     }
 
@@ -94,10 +94,11 @@ public final class MemberHeap {
                 || HeapSizing.derivedHeapBytes() == LegacyHeap.bytes(budgetBytes);
     }
 
-    private void install(HeapSource source) {
+    private void deriveBudget(HeapSource source) {
         long heapBytes = Runtime.getRuntime().maxMemory();
-        MemoryBudget.of(config.memoryBudgetBytes(), HeapSizing.limitBytes(), heapBytes, source)
-                .install();
+        budget =
+                MemoryBudget.of(
+                        config.memoryBudgetBytes(), HeapSizing.limitBytes(), heapBytes, source);
     }
 
     /** Returns only if the process cannot be replaced, and then says why. */
@@ -116,14 +117,18 @@ public final class MemberHeap {
                 .formatted(heapBytes >> 20, obstacle);
     }
 
+    public MemoryBudget budget() {
+        return budget;
+    }
+
     /** What {@link #prepare} has to log. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
 
     /** Returns the largest heap that a store in memory has, or will be given, in this process. */
-    static long inMemoryStoreHeapBytes() {
-        MemoryBudget budget = MemoryBudget.current();
+    long inMemoryStoreHeapBytes() {
+
         return budget.heapSource() == HeapSource.BUDGET
                 ? LegacyHeap.bytes(budget.totalBytes())
                 : budget.heapBytes();
@@ -135,11 +140,11 @@ public final class MemberHeap {
     public void supervise(MemberSupervisor supervisor) {
         isStopping = supervisor::isClosed;
         Thread.Builder thread = Thread.ofPlatform().daemon().name("jangada-heap");
-        if (MemoryBudget.current().heapSource() == HeapSource.IN_MEMORY_STORE) {
+        if (budget.heapSource() == HeapSource.IN_MEMORY_STORE) {
             thread.start(() ->
                     LegacyHeap.shrinkAfterConversion(
                             budgetBytes, () -> store(supervisor), supervisor::isClosed));
-        } else if (growable != null) {
+        } else if (growable) {
             thread.start(() -> growIfVersionIsHeld(supervisor));
         }
     }
@@ -148,8 +153,8 @@ public final class MemberHeap {
         return supervisor.member().replica().store();
     }
 
-    private static void growIfVersionIsHeld(MemberSupervisor supervisor) {
-        while (growable != null && !supervisor.isClosed() && !store(supervisor).isOnDisk()) {
+    private void growIfVersionIsHeld(MemberSupervisor supervisor) {
+        while (growable && !supervisor.isClosed() && !store(supervisor).isOnDisk()) {
             MemberServer member = supervisor.member();
             if (member.replica().clusterVersion() == ClusterVersion.INITIAL
                     && member.isVersionHeld()) {
@@ -163,22 +168,20 @@ public final class MemberHeap {
      * The apply thread calls this after each batch. It applies the log while the rest of the member
      * is still starting, and could fill the heap before any other thread has looked.
      */
-    static void growIfStoreIsLarge(Store store) {
-        if (growable != null && LegacyHeap.isNeededBy(store, MemoryBudget.current().heapBytes())) {
+    void growIfStoreIsLarge(Store store) {
+        if (growable && LegacyHeap.isNeededBy(store, budget.heapBytes())) {
             grow("the store has grown to " + store.bytes() + " bytes and is not on disk yet");
         }
     }
 
     /** Restarts the JVM with the heap for a store in memory. Returns if it has that, or cannot. */
-    static synchronized void grow(String reason) {
-        MemberHeap heap = growable;
+    synchronized void grow(String reason) {
+
         // With a store on disk, the next JVM would choose the budget's heap again.
-        if (heap == null
-                || heap.isStopping.getAsBoolean()
-                || StoreDirectory.isOnDisk(heap.config.dataDir())) {
+        if (!growable || isStopping.getAsBoolean() || StoreDirectory.isOnDisk(config.dataDir())) {
             return;
         }
-        growable = null;
+        growable = false;
         long larger = inMemoryStoreHeapBytes();
         if (larger > HeapSizing.derivedHeapBytes()) {
             LOG.log(
@@ -186,8 +189,8 @@ public final class MemberHeap {
                     "restarting with a heap of %d MiB for a store in memory, because %s"
                             .formatted(larger >> 20, reason));
             Logging.flush();
-            LOG.log(Level.WARNING, describeFailure(larger, heap.restart(larger)));
-            heap.install(HeapSource.OPTIONS);
+            LOG.log(Level.WARNING, describeFailure(larger, restart(larger)));
+            deriveBudget(HeapSource.OPTIONS);
         }
     }
 }

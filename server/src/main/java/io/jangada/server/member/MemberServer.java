@@ -70,29 +70,32 @@ public final class MemberServer implements AutoCloseable {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private MemberServer(ServerConfig config, Stop stop, StoreDirectory store, Host<?> host)
+    private MemberServer(
+            ServerConfig config, MemberHeap heap, Stop stop, StoreDirectory store, Host<?> host)
             throws StartupException {
         this.host = host;
         this.store = store;
         this.snapshotLost = host.storage().isLost();
-        MemoryAccount memory = MemoryAccount.of(MemoryBudget.current());
+        MemoryBudget budget = heap.budget();
+        MemoryAccount memory = MemoryAccount.of(budget);
         MemberAttributes attributes = new MemberAttributes(host.record().names());
         PeerEndpoints peerEndpoints =
                 new PeerEndpoints(host.storage().identity().clusterId(), memory);
-        GrpcTransport transport = connect(config, host, peerEndpoints);
+        GrpcTransport transport = connect(config, budget, host, peerEndpoints);
 
-        Config nodeConfig = nodeConfig(config, host, attributes);
+        Config nodeConfig = nodeConfig(config, budget, host, attributes);
         MemberState state =
                 MemberState.create(
                         config,
                         store,
+                        heap,
                         memory,
                         attributes,
                         host.storage(),
                         host.environment().clock());
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), host.record(), stop);
-        StartSummary.log(config, host.storage(), state.quota().ownBytes());
+        StartSummary.log(config, budget, host.storage(), state.quota().ownBytes());
         node = node(config, nodeConfig, host, state.machine(), timed, removalMarker, attributes);
         node.setScrubPolicy(
                 new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
@@ -127,16 +130,26 @@ public final class MemberServer implements AutoCloseable {
      * can serve them.
      */
     public static MemberServer start(ServerConfig config, Stop stop) throws StartupException {
-        return start(config, stop, new StoreDirectory(config, null));
+        return start(config, MemoryBudget.ofJvm(), stop);
+    }
+
+    /** Starts a member that keeps within {@code budget}. */
+    public static MemberServer start(ServerConfig config, MemoryBudget budget, Stop stop)
+            throws StartupException {
+        return start(
+                config,
+                new MemberHeap(config, budget),
+                stop,
+                new StoreDirectory(config, budget, null));
     }
 
     /** Starts a member that owns {@code store}. */
-    static MemberServer start(ServerConfig config, Stop stop, StoreDirectory store)
+    static MemberServer start(ServerConfig config, MemberHeap heap, Stop stop, StoreDirectory store)
             throws StartupException {
         try {
-            Host<?> host = ServerBootstrap.open(config, store);
+            Host<?> host = ServerBootstrap.open(config, heap.budget(), store);
             try {
-                return new MemberServer(config, stop, store, host);
+                return new MemberServer(config, heap, stop, store, host);
             } catch (StartupException | RuntimeException failed) {
                 try (host) {
                     throw failed;
@@ -148,7 +161,8 @@ public final class MemberServer implements AutoCloseable {
         }
     }
 
-    private static GrpcTransport connect(ServerConfig config, Host<?> host, PeerEndpoints endpoints)
+    private static GrpcTransport connect(
+            ServerConfig config, MemoryBudget budget, Host<?> host, PeerEndpoints endpoints)
             throws StartupException {
         ServerTlsConfigurer.ignoreServerNames();
         List<Address> listen = new ArrayList<>();
@@ -156,7 +170,7 @@ public final class MemberServer implements AutoCloseable {
             listen.add(url.prepareToListen("listen-peer-urls"));
         }
         TransportLimits limits =
-                NodeLimits.fit(TransportLimits.DEFAULT, MemoryBudget.current())
+                NodeLimits.fit(TransportLimits.DEFAULT, budget)
                         .withConnections(FileDescriptorBudget.peerConnectionsMax());
         String initialCluster = host.storage().identity().initialCluster();
         return host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
@@ -174,11 +188,11 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static Config nodeConfig(
-            ServerConfig config, Host<?> host, MemberAttributes attributes) {
+            ServerConfig config, MemoryBudget budget, Host<?> host, MemberAttributes attributes) {
         ClusterRecord bootstrap = host.record();
         Settings core = Settings.of(config.heartbeatMillis(), config.electionMillis());
         Config defaults = Config.of(bootstrap.memberId(), bootstrap.initialConfiguration(), core);
-        return NodeLimits.fit(defaults, MemoryBudget.current(), host.memberCount())
+        return NodeLimits.fit(defaults, budget, host.memberCount())
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);

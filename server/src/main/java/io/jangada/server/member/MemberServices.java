@@ -121,6 +121,7 @@ final class MemberServices implements AutoCloseable {
         machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
         return Services.of(
                 replica,
+                state.heap().budget(),
                 memory,
                 chargeState(memory, machine, replica),
                 machine.compactionProgress(),
@@ -165,6 +166,7 @@ final class MemberServices implements AutoCloseable {
                         new StoreMetrics(state.store().database(), housekeeping.scrubber())::write,
                         new CertificateMetrics(config.security())::write,
                         new MemoryMetrics(
+                                        state.heap().budget(),
                                         state.memory(),
                                         () ->
                                                 replica.nodeMetrics().bufferedBytes()

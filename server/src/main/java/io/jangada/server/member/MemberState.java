@@ -35,6 +35,7 @@ import java.util.function.BiPredicate;
 record MemberState(
         StoreDirectory store,
         StoreSelector active,
+        MemberHeap heap,
         MemoryAccount memory,
         MemberAttributes attributes,
         ServerStateMachine machine,
@@ -66,14 +67,14 @@ record MemberState(
     static MemberState create(
             ServerConfig config,
             StoreDirectory store,
+            MemberHeap heap,
             MemoryAccount memory,
             MemberAttributes attributes,
             Opening.Recovered storage,
             Clock clock) {
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
-        StoreSelector active =
-                new StoreSelector(database::store, MemberHeap::inMemoryStoreHeapBytes);
+        StoreSelector active = new StoreSelector(database::store, heap::inMemoryStoreHeapBytes);
         WatchDispatcher watches =
                 new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
         AuthTokens tokens =
@@ -108,13 +109,13 @@ record MemberState(
                         checkerWork::fire,
                         () -> {
                             // This also makes the selector let go of a replaced store.
-                            MemberHeap.growIfStoreIsLarge(active.get().store());
+                            heap.growIfStoreIsLarge(active.get().store());
                             watches.onBatchApplied();
                             applied.fire();
                         },
                         events);
         machine.beforeRestoreIntoMemory(
-                () -> MemberHeap.grow("it has received a snapshot of cluster version 1"));
+                () -> heap.grow("it has received a snapshot of cluster version 1"));
         Timeline timeline = new Timeline(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
@@ -122,6 +123,7 @@ record MemberState(
         return new MemberState(
                 store,
                 active,
+                heap,
                 memory,
                 attributes,
                 machine,

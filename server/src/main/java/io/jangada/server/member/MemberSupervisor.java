@@ -5,6 +5,7 @@ import io.jangada.node.Stop;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class MemberSupervisor implements AutoCloseable {
     private static final int CAUSES_MAX = 16;
 
     private final ServerConfig config;
+    private final MemberHeap heap;
     private final Stop stop;
 
     private final HourlyLimit rebuilds = new HourlyLimit(REBUILDS_PER_HOUR_MAX);
@@ -92,20 +94,23 @@ public final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private MemberSupervisor(ServerConfig config, Stop stop) throws StartupException {
+    /** Starts the member that has this process's heap. */
+    public MemberSupervisor(ServerConfig config, MemberHeap heap, Stop stop)
+            throws StartupException {
         this.config = config;
+        this.heap = heap;
         this.stop = stop;
         this.run = startRun(null);
     }
 
     /** Starts the member, as {@link MemberServer#start} does. */
     public static MemberSupervisor start(ServerConfig config, Stop stop) throws StartupException {
-        return new MemberSupervisor(config, stop);
+        return new MemberSupervisor(config, new MemberHeap(config, MemoryBudget.ofJvm()), stop);
     }
 
     private Run startRun(@Nullable EngineException corruption) throws StartupException {
-        Run started = new Run(new StoreDirectory(config, corruption));
-        started.member.complete(MemberServer.start(config, started, started.store));
+        Run started = new Run(new StoreDirectory(config, heap.budget(), corruption));
+        started.member.complete(MemberServer.start(config, heap, started, started.store));
         return started;
     }
 

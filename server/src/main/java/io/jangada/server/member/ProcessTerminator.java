@@ -32,12 +32,18 @@ public final class ProcessTerminator implements Stop {
     @SuppressWarnings("UnusedVariable")
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
+    private final MemoryBudget budget;
+
+    public ProcessTerminator(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
     /** Synchronized so that only the first of several failing threads logs a fatal line. */
     @Override
     public synchronized void fatal(String reason, @Nullable Throwable cause) {
         try {
             reserve = null;
-            Logging.logLast("fatal: " + explain(reason, cause));
+            Logging.logLast("fatal: " + explain(budget, reason, cause));
         } catch (OutOfMemoryError _) {
             Logging.logLastOutOfMemory();
         } finally {
@@ -75,22 +81,22 @@ public final class ProcessTerminator implements Stop {
     }
 
     /** What failed, its cause in words, and the operator's next step if the cause implies one. */
-    public static String explain(String reason, @Nullable Throwable cause) {
+    public static String explain(MemoryBudget budget, String reason, @Nullable Throwable cause) {
         if (cause == null) {
             return ExceptionMessages.withoutClassNames(reason);
         }
         return ExceptionMessages.append(reason, cause).replaceAll("\\s+", " ")
-                + nextStep(reason, cause);
+                + nextStep(budget, reason, cause);
     }
 
-    private static String nextStep(String reason, Throwable cause) {
+    private static String nextStep(MemoryBudget budget, String reason, Throwable cause) {
         Throwable root = ExceptionMessages.root(cause);
         String known = OsErrorAdvice.forError(cause);
         if (known != null) {
             return "; " + known + "; then restart the member";
         }
         if (root instanceof OutOfMemoryError) {
-            return "; " + MemoryBudget.current().advice() + " and restart the member";
+            return "; " + budget.advice() + " and restart the member";
         }
         if (root instanceof IOException || cause instanceof EngineException) {
             return "; check the disk and run \"jangada verify\" on the data directory before you"

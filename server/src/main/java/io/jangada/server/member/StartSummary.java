@@ -16,7 +16,8 @@ final class StartSummary {
 
     private StartSummary() {}
 
-    static void log(ServerConfig config, Opening.Recovered storage, long quotaBytes) {
+    static void log(
+            ServerConfig config, MemoryBudget budget, Opening.Recovered storage, long quotaBytes) {
         Manifest snapshot = storage.snapshot();
         List<String> fields =
                 List.of(
@@ -31,7 +32,7 @@ final class StartSummary {
                         "advertise-client-urls=" + urls(config.advertiseClientUrls()),
                         "listen-peer-urls=" + urls(config.listenPeerUrls()),
                         "advertise-peer-urls=" + urls(config.advertisePeerUrls()),
-                        "memory-budget-bytes=" + MemoryBudget.current().totalBytes(),
+                        "memory-budget-bytes=" + budget.totalBytes(),
                         "max-heap-bytes=" + Runtime.getRuntime().maxMemory(),
                         "quota-bytes=" + quotaBytes,
                         "term=" + storage.hardState().currentTerm(),

@@ -46,9 +46,6 @@ public final class MemoryBudget {
         OPTIONS
     }
 
-    private static volatile MemoryBudget current =
-            of(0, 0, Runtime.getRuntime().maxMemory(), HeapSource.OPTIONS);
-
     private final long totalBytes;
     private final long heapBytes;
     private final long directBytes;
@@ -145,14 +142,17 @@ public final class MemoryBudget {
         return mib - RUNTIME_MIB - mib / 16;
     }
 
-    /** Returns the budget of this process. Do not keep it in a static field: the start sets it. */
-    public static MemoryBudget current() {
-        return current;
+    /**
+     * Returns the budget that follows from a heap alone, for a member in a JVM that others have
+     * sized.
+     */
+    public static MemoryBudget ofHeap(long heapBytes) {
+        return of(0, 0, heapBytes, HeapSource.OPTIONS);
     }
 
-    /** Makes this the budget of the process. Call it before the member starts. */
-    public void install() {
-        current = this;
+    /** Like {@link #ofHeap}, with the maximum heap of this JVM. */
+    public static MemoryBudget ofJvm() {
+        return ofHeap(Runtime.getRuntime().maxMemory());
     }
 
     /** The heap from which limits are derived. */

@@ -7,7 +7,6 @@ import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.etcd.session.SessionMetrics;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.JvmMetrics;
 import io.jangada.server.metrics.PrometheusWriter;
@@ -136,10 +135,7 @@ public final class MemberMetrics {
     }
 
     private void writeStore(PrometheusWriter out) {
-        out.gauge(
-                "jangada_memory_budget_bytes",
-                "The memory that the process stays within.",
-                MemoryBudget.current().totalBytes());
+
         out.gauge(
                 "etcd_server_quota_backend_bytes",
                 "Current backend storage quota size in bytes.",

@@ -11,23 +11,27 @@ import java.util.function.ToLongFunction;
 
 /** The metrics of the heap's shares, and of the memory account by kind. */
 public final class MemoryMetrics {
+    private final MemoryBudget budget;
     private final MemoryAccount account;
     private final LongSupplier raftBytes;
 
-    public MemoryMetrics(MemoryAccount account, LongSupplier raftBytes) {
+    public MemoryMetrics(MemoryBudget budget, MemoryAccount account, LongSupplier raftBytes) {
+        this.budget = budget;
         this.account = account;
         this.raftBytes = raftBytes;
     }
 
     /** Writes the metrics to {@code out}. */
     public void write(PrometheusWriter out) {
+        out.gauge(
+                "jangada_memory_budget_bytes",
+                "The memory that the process stays within.",
+                budget.totalBytes());
         String shares = "jangada_memory_heap_share_bytes";
         out.beginGauge(shares, "The shares into which the heap is divided.");
         for (HeapShare share : HeapShare.values()) {
             out.sample(
-                    shares,
-                    PrometheusWriter.labels("share", share.label()),
-                    MemoryBudget.current().bytesOf(share));
+                    shares, PrometheusWriter.labels("share", share.label()), budget.bytesOf(share));
         }
         out.gauge(
                 "jangada_memory_account_bytes",

@@ -49,7 +49,7 @@ final class NoLeaderTest {
     private static final int LARGE_PUTS = 100;
 
     private static final int LARGE = 300_000;
-    private static final MemoryBudget USUAL = MemoryBudget.current();
+    private static final MemoryBudget BUDGET = MemoryBudget.ofHeap(32 << 20);
 
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
     private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
@@ -61,10 +61,10 @@ final class NoLeaderTest {
 
     @BeforeAll
     static void start() throws Exception {
-        MemoryBudget.of(0, 0, 32 << 20, MemoryBudget.HeapSource.OPTIONS).install();
+
         List<Integer> ports = FreePorts.free(2);
-        member = TestMember.launch(directory, ports, 0);
-        try (TestMember _ = TestMember.launch(directory, ports, 1)) {
+        member = TestMember.launch(BUDGET, directory, ports, 0);
+        try (TestMember _ = TestMember.launch(BUDGET, directory, ports, 1)) {
             member.awaitReady();
         }
         MetricsScrape.await(member, "etcd_server_has_leader", 0);
@@ -74,7 +74,7 @@ final class NoLeaderTest {
 
     @AfterAll
     static void stop() {
-        USUAL.install();
+
         member.close();
     }
 

@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.config.LogSettings;
+import io.jangada.server.memory.MemoryBudget;
 import io.netty.util.concurrent.DefaultEventExecutor;
 
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +76,7 @@ final class OutOfMemoryGuardTest {
         public static void main(String[] arguments) throws Exception {
             Logging.apply(
                     new LogSettings("error", false, List.of("stderr")), System.out, System.err);
-            OutOfMemoryGuard.install(new ProcessTerminator());
+            OutOfMemoryGuard.install(new ProcessTerminator(MemoryBudget.ofJvm()));
             CountDownLatch never = new CountDownLatch(1);
             Runnable direct = () -> kept = ByteBuffer.allocateDirect(TOO_MUCH);
             switch (Fault.valueOf(arguments[0])) {

@@ -2,6 +2,8 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.MemoryBudget;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -13,21 +15,31 @@ final class ProcessTerminatorTest {
     void explainsDiskFailureWithTheNextStep() {
         assertThat(
                         ProcessTerminator.explain(
-                                "force of segment-1 failed", new IOException("Input/output error")))
+                                MemoryBudget.ofJvm(),
+                                "force of segment-1 failed",
+                                new IOException("Input/output error")))
                 .startsWith("force of segment-1 failed: Input/output error; check the disk")
                 .endsWith("; then restart the member");
         assertThat(
                         ProcessTerminator.explain(
-                                "write failed", new IOException("No space left on device")))
+                                MemoryBudget.ofJvm(),
+                                "write failed",
+                                new IOException("No space left on device")))
                 .contains("; free space");
-        assertThat(ProcessTerminator.explain("write failed", new ClosedChannelException()))
+        assertThat(
+                        ProcessTerminator.explain(
+                                MemoryBudget.ofJvm(), "write failed", new ClosedChannelException()))
                 .startsWith("write failed: closed channel; check the disk");
     }
 
     @Test
     void replacesClassNameOfQuotedExceptionWithItsLocation() {
         Throwable broken = new IllegalStateException("two\nleaders");
-        assertThat(ProcessTerminator.explain("an invariant does not hold: " + broken, broken))
+        assertThat(
+                        ProcessTerminator.explain(
+                                MemoryBudget.ofJvm(),
+                                "an invariant does not hold: " + broken,
+                                broken))
                 .startsWith(
                         "an invariant does not hold: two leaders; this is unexpected (at "
                                 + getClass().getSimpleName()
@@ -36,10 +48,13 @@ final class ProcessTerminatorTest {
 
     @Test
     void leavesSelfExplanatoryReasonUnchanged() {
-        assertThat(ProcessTerminator.explain("stopped", null)).isEqualTo("stopped");
+        assertThat(ProcessTerminator.explain(MemoryBudget.ofJvm(), "stopped", null))
+                .isEqualTo("stopped");
         assertThat(
                         ProcessTerminator.explain(
-                                "stopped: why; do this", new IllegalStateException("why")))
+                                MemoryBudget.ofJvm(),
+                                "stopped: why; do this",
+                                new IllegalStateException("why")))
                 .isEqualTo("stopped: why; do this");
     }
 
@@ -47,7 +62,9 @@ final class ProcessTerminatorTest {
     void outOfMemoryNamesTheSetting() {
         assertThat(
                         ProcessTerminator.explain(
-                                "out of memory", new OutOfMemoryError("Java heap space")))
+                                MemoryBudget.ofJvm(),
+                                "out of memory",
+                                new OutOfMemoryError("Java heap space")))
                 .startsWith("out of memory: Java heap space; ")
                 .contains("--memory-budget-bytes");
     }

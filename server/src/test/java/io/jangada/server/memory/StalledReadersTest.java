@@ -51,7 +51,8 @@ final class StalledReadersTest {
     private static final RangeRequest DESCENDING =
             SMALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build();
 
-    private static final MemoryBudget ORIGINAL = MemoryBudget.current();
+    private static final MemoryBudget BUDGET =
+            MemoryBudget.of(MemoryBudget.DEFAULT_BYTES, 0, 8 << 20, MemoryBudget.HeapSource.BUDGET);
 
     @TempDir private static Path directory;
     private static TestMember member;
@@ -60,9 +61,8 @@ final class StalledReadersTest {
 
     @BeforeAll
     static void start() throws Exception {
-        MemoryBudget.of(MemoryBudget.DEFAULT_BYTES, 0, 8 << 20, MemoryBudget.HeapSource.BUDGET)
-                .install();
-        member = TestMember.start(directory, "--max-txn-ops=1000");
+
+        member = TestMember.start(BUDGET, directory, "--max-txn-ops=1000");
         engine = new GuardedEngine(member);
         kv = KVGrpc.newBlockingStub(member.channel());
         for (int i = 0; i < LARGE_KEYS; i++) {
@@ -83,7 +83,7 @@ final class StalledReadersTest {
 
     @AfterAll
     static void stop() {
-        ORIGINAL.install();
+
         member.close();
     }
 

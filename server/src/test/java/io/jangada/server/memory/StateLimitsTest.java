@@ -21,21 +21,21 @@ import java.nio.file.Path;
 
 /** Fills the replicated state of a member that has the limits of a heap of 8 MiB. */
 final class StateLimitsTest {
-    private static final MemoryBudget USUAL = MemoryBudget.current();
+    private static final MemoryBudget BUDGET = MemoryBudget.ofHeap(8 << 20);
     private static final String STATE = "jangada_memory_used_bytes{kind=\"state\"}";
 
     private static TestMember member;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        MemoryBudget.of(0, 0, 8 << 20, MemoryBudget.HeapSource.OPTIONS).install();
-        member = TestMember.start(directory);
+
+        member = TestMember.start(BUDGET, directory);
         MetricsScrape.await(member, "jangada_cluster_version", version -> version >= 2);
     }
 
     @AfterAll
     static void stop() {
-        USUAL.install();
+
         member.close();
     }
 

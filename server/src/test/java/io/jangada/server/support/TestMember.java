@@ -17,6 +17,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.member.MemberServer;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
@@ -62,7 +63,12 @@ public final class TestMember implements AutoCloseable {
      */
     public static TestMember start(Path directory, String... flags)
             throws StartupException, IOException {
-        TestMember started = begin(arguments(directory, FreePorts.free(), flags));
+        return start(MemoryBudget.ofJvm(), directory, flags);
+    }
+
+    public static TestMember start(MemoryBudget budget, Path directory, String... flags)
+            throws StartupException, IOException {
+        TestMember started = begin(budget, arguments(directory, FreePorts.free(), flags));
         started.member.awaitReady();
         Replica replica = started.replica();
         boolean isAlone = replica.memberView().members().all().size() == 1;
@@ -81,7 +87,7 @@ public final class TestMember implements AutoCloseable {
         arguments.add(
                 "--initial-cluster=default=http://127.0.0.1:%d,b=http://127.0.0.1:%d,c=http://127.0.0.1:%d"
                         .formatted(port, FreePorts.free(), FreePorts.free()));
-        return begin(arguments);
+        return begin(MemoryBudget.ofJvm(), arguments);
     }
 
     /**
@@ -91,6 +97,12 @@ public final class TestMember implements AutoCloseable {
     public static TestMember launch(
             Path parent, List<Integer> peerPorts, int index, String... flags)
             throws StartupException {
+        return launch(MemoryBudget.ofJvm(), parent, peerPorts, index, flags);
+    }
+
+    public static TestMember launch(
+            MemoryBudget budget, Path parent, List<Integer> peerPorts, int index, String... flags)
+            throws StartupException {
         List<String> cluster = new ArrayList<>();
         for (int i = 0; i < peerPorts.size(); i++) {
             cluster.add("m" + i + "=http://127.0.0.1:" + peerPorts.get(i));
@@ -99,7 +111,7 @@ public final class TestMember implements AutoCloseable {
                 arguments(parent.resolve("m" + index), peerPorts.get(index), flags);
         arguments.add("--name=m" + index);
         arguments.add("--initial-cluster=" + String.join(",", cluster));
-        return begin(arguments);
+        return begin(budget, arguments);
     }
 
     public Replica replica() {
@@ -153,12 +165,14 @@ public final class TestMember implements AutoCloseable {
         assertThat(member.awaitReady()).isTrue();
     }
 
-    private static TestMember begin(List<String> arguments) throws StartupException {
+    private static TestMember begin(MemoryBudget budget, List<String> arguments)
+            throws StartupException {
         ServerConfig config = ConfigLoader.load(Flags.read(arguments, Map.of()));
         return new TestMember(
                 config,
                 MemberServer.start(
                         config,
+                        budget,
                         (reason, cause) -> {
                             throw new IllegalStateException(reason, cause);
                         }));

@@ -20,12 +20,13 @@ final class KeyLengthLimit {
     private KeyLengthLimit() {}
 
     /** Returns the error for {@code command}, or null if it may be proposed. */
-    static @Nullable Status check(Command command, @Nullable StorageEngine engine) {
+    static @Nullable Status check(
+            MemoryBudget budget, Command command, @Nullable StorageEngine engine) {
         if (engine == null) {
             return null;
         }
-        Status tooLong = checkBudget(command, MemoryBudget.current().totalBytes());
-        return tooLong != null ? tooLong : check(command, engine.keyBytesMax());
+        Status tooLong = checkBudget(command, budget.totalBytes());
+        return tooLong != null ? tooLong : check(budget, command, engine.keyBytesMax());
     }
 
     /**
@@ -46,7 +47,7 @@ final class KeyLengthLimit {
                                 MemoryBudget.DEFAULT_BYTES));
     }
 
-    static @Nullable Status check(Command command, int keyBytesMax) {
+    static @Nullable Status check(MemoryBudget budget, Command command, int keyBytesMax) {
         if (keyBytesMax == Integer.MAX_VALUE
                 || !(command instanceof Operation operation)
                 || longestKeyPut(operation) <= keyBytesMax) {
@@ -55,7 +56,7 @@ final class KeyLengthLimit {
         return Status.RESOURCE_EXHAUSTED.withDescription(
                 ("etcdserver: too many long keys: this member has no memory for more keys above"
                                 + " %d bytes; delete some, compact and defragment, or %s")
-                        .formatted(keyBytesMax, MemoryBudget.current().advice()));
+                        .formatted(keyBytesMax, budget.advice()));
     }
 
     private static int longestKeyPut(Operation operation) {

@@ -31,6 +31,7 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.StateMemory;
 import io.jangada.server.memory.StateMemory.Use;
 
@@ -57,6 +58,7 @@ public final class RequestExecutor {
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
     private final Guard guard;
+    private final MemoryBudget budget;
     private final MemoryAccount memory;
     private final StateMemory state;
 
@@ -76,7 +78,12 @@ public final class RequestExecutor {
      * @param guard checks the caller's permissions before a request is proposed
      */
     public RequestExecutor(
-            Replica replica, Limits limits, Guard guard, MemoryAccount memory, StateMemory state) {
+            Replica replica,
+            Limits limits,
+            Guard guard,
+            MemoryBudget budget,
+            MemoryAccount memory,
+            StateMemory state) {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
@@ -84,6 +91,7 @@ public final class RequestExecutor {
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
         this.guard = guard;
+        this.budget = budget;
     }
 
     public Replica replica() {
@@ -216,7 +224,7 @@ public final class RequestExecutor {
 
     private void submit(Proposal proposal, Caller caller, Command command) {
         Store store = replica.store();
-        Status tooLong = KeyLengthLimit.check(command, store.engine());
+        Status tooLong = KeyLengthLimit.check(budget, command, store.engine());
         if (tooLong != null) {
             proposal.refuse(caller, tooLong);
             return;

@@ -20,9 +20,12 @@ final class KeyLengthLimitTest {
         Key key = Key.of("12345");
         Txn inner = new Txn(List.of(), List.of(), List.of(Put.of(key, Value.EMPTY)));
         Txn nested = new Txn(List.of(), List.of(inner), List.of());
-        assertThat(KeyLengthLimit.check(nested, 4)).asString().contains("keys above 4 bytes");
-        assertThat(KeyLengthLimit.check(nested, 5)).isNull();
-        assertThat(KeyLengthLimit.check(DeleteRange.of(Span.of(key)), 4)).isNull();
+        assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), nested, 4))
+                .asString()
+                .contains("keys above 4 bytes");
+        assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), nested, 5)).isNull();
+        assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), DeleteRange.of(Span.of(key)), 4))
+                .isNull();
     }
 
     @Test

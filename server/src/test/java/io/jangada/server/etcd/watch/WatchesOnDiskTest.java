@@ -94,7 +94,7 @@ final class WatchesOnDiskTest {
     private static final String JSON_WATCH =
             "{\"create_request\":{\"key\":\"ay8=\",\"range_end\":\"azA=\",\"prev_kv\":true}}";
 
-    private static final MemoryBudget USUAL = MemoryBudget.current();
+    private static final MemoryBudget BUDGET = MemoryBudget.ofHeap(32 << 20);
 
     @TempDir private static Path directory;
     private static TestMember member;
@@ -114,14 +114,14 @@ final class WatchesOnDiskTest {
 
     @BeforeAll
     static void start() throws Exception {
-        MemoryBudget.of(0, 0, 32 << 20, MemoryBudget.HeapSource.OPTIONS).install();
-        member = TestMember.start(directory);
+
+        member = TestMember.start(BUDGET, directory);
         engine = new GuardedEngine(member);
     }
 
     @AfterAll
     static void stop() {
-        USUAL.install();
+
         member.close();
     }
 
@@ -398,13 +398,11 @@ final class WatchesOnDiskTest {
 
     @Test
     void refusesLeasesBeyondTheirShareButAnswersARetry(@TempDir Path other) throws Exception {
-        MemoryBudget ofClass = MemoryBudget.current();
-        MemoryBudget.of(0, 0, 8 << 20, MemoryBudget.HeapSource.OPTIONS).install();
+
+        MemoryBudget small = MemoryBudget.ofHeap(8 << 20);
         long limit =
-                MemoryAccount.of(MemoryBudget.current()).bytesMax(MemoryKind.STATE)
-                                / StateCosts.LEASE_BYTES
-                        + 1;
-        try (TestMember full = TestMember.start(other);
+                MemoryAccount.of(small).bytesMax(MemoryKind.STATE) / StateCosts.LEASE_BYTES + 1;
+        try (TestMember full = TestMember.start(small, other);
                 GuardedEngine _ = new GuardedEngine(full)) {
             LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(full.channel());
             LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(3600).build();
@@ -448,15 +446,13 @@ final class WatchesOnDiskTest {
                     .toList()
                     .forEach(CompletableFuture::join);
             assertThat(leases.leaseGrant(grant).getTTL()).isEqualTo(3600);
-        } finally {
-            ofClass.install();
         }
     }
 
     @Test
     void permissionsForLeasesAndLocksAreCheckedOffTheEventLoop(@TempDir Path other)
             throws Exception {
-        try (TestMember secured = TestMember.start(other, "--bcrypt-cost=4");
+        try (TestMember secured = TestMember.start(BUDGET, other, "--bcrypt-cost=4");
                 GuardedEngine _ = new GuardedEngine(secured);
                 Client root = secured.client().build()) {
             long own = root.grantLease(3600).id();
