@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -41,7 +40,7 @@ final class ClusterTimers implements HealingGoal {
     private final Map<ServerId, MemberTimers> members = new TreeMap<>();
     private final Map<Long, Long> promisedUntil = new TreeMap<>();
     private final Map<Long, Long> expiredAt = new TreeMap<>();
-    private final Map<Long, Long> revisionCreatedAt = new TreeMap<>(Map.of(1L, 0L));
+    private final Map<Long, Long> revisionCreatedAt = new TreeMap<>();
     private long now;
     private long lastLeaseId = RequestGenerator.LEASE_IDS;
     private long revisionToCompact;
@@ -52,6 +51,7 @@ final class ClusterTimers implements HealingGoal {
         this.reporter = reporter;
         this.choice = choice;
         this.retention = Duration.ofMillis(choice.happens(0.4) ? choice.between(1_000, 4_000) : 0);
+        revisionCreatedAt.put(1L, 0L);
         log.onSuccess(this::onApplied);
     }
 
@@ -89,7 +89,7 @@ final class ClusterTimers implements HealingGoal {
 
     /** Records that a client was told that its lease lasts {@code seconds} from its request. */
     void promise(long lease, long requestedAt, long seconds) {
-        promisedUntil.merge(lease, requestedAt + TimeUnit.SECONDS.toNanos(seconds), Math::max);
+        promisedUntil.merge(lease, requestedAt + Duration.ofSeconds(seconds).toNanos(), Math::max);
         checkPromise(lease);
     }
 

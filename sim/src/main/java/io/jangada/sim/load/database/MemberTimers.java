@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +37,7 @@ final class MemberTimers implements TimerHost {
     private static final long STALL_MAX_NANOS = 3_000_000_000L;
 
     /** Longer than any run, so that a missing wake-up shows. */
-    private static final long IDLE_MAX_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final long IDLE_MAX_NANOS = Duration.ofDays(1).toNanos();
 
     private final ClusterTimers cluster;
     private final HostProcess<Result> process;
