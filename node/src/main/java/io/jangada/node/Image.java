@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.apply.PrefixedImage;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public interface Image extends AutoCloseable {
      * is a {@link SeekableImage} if {@code body} is one.
      */
     static Image withHeader(Bytes header, Image body) {
-        return PrefixedSnapshot.prefix(header, body);
+        return PrefixedImage.withHeader(header, body);
     }
 
     /**

@@ -5,7 +5,6 @@ import static io.jangada.node.DurableCounter.READS_DAMAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.wire.RepairCodec;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
 
@@ -105,8 +104,9 @@ final class DamagedStateTest extends DurableClusterTestBase {
         // Only the request for a turn has one byte.
         world.lost =
                 message ->
-                        RepairCodec.isRepair(message)
-                                && ((Message.SnapshotChunk) message).sizes().equals(Sizes.of(1));
+                        message instanceof Message.SnapshotChunk chunk
+                                && chunk.lastIncludedIndex() == 0
+                                && chunk.sizes().equals(Sizes.of(1));
         VirtualMember victim = world.follower();
         victim.storage.damaged = true;
         awaitRepair(victim, 30);

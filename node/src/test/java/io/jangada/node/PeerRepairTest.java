@@ -3,7 +3,6 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.VirtualCluster.VirtualMember;
-import io.jangada.node.internal.wire.RepairCodec;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -92,7 +91,10 @@ final class PeerRepairTest extends DurableClusterTestBase {
         startCluster(new VirtualCluster(1, 3), 1);
         AtomicInteger repairMessages = new AtomicInteger();
         world.lost =
-                message -> RepairCodec.isRepair(message) && repairMessages.incrementAndGet() > 0;
+                message ->
+                        message instanceof Message.SnapshotChunk chunk
+                                && chunk.lastIncludedIndex() == 0
+                                && repairMessages.incrementAndGet() > 0;
         write(A, B, C);
         VirtualMember follower = world.follower();
         damage(follower, A);

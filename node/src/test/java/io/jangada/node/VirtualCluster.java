@@ -1,7 +1,8 @@
 package io.jangada.node;
 
 import io.jangada.node.boot.BootGuard;
-import io.jangada.node.internal.wire.ProgressCodec;
+import io.jangada.node.internal.wire.PeerCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -206,9 +207,9 @@ public final class VirtualCluster {
         public boolean send(ServerId to, Frame frame) {
             if (partitioned.contains(self)
                     || partitioned.contains(to)
-                    || (ProgressCodec.decode(frame.message(), frame.payloads()) == null
-                            ? lost.test(frame.message())
-                            : loseProgress)) {
+                    || (PeerCodec.decode(frame) instanceof PeerMessage.Progress
+                            ? loseProgress
+                            : lost.test(frame.message()))) {
                 return true;
             }
             if (frame.message() instanceof Message.TimeoutNow && loseTransfers) {

@@ -2,18 +2,13 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.SeekableImage;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
-import java.util.Iterator;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -26,32 +21,14 @@ public final class FragmentSnapshot {
 
     /** Copies no payload; the thread that reads the result encodes one fragment at a time. */
     static Image wrap(FragmentAssembler assembler, Image envelope) {
-        List<FragmentAssembler.Held> held = assembler.held();
-        Image stream = stream(held.iterator(), envelope);
-        return envelope instanceof SeekableImage seekable
-                ? new SeekablePrefix(
-                        held.stream().map(FragmentSnapshot::piece).toList(), seekable, stream)
-                : stream;
+        return PrefixedImage.of(
+                assembler.held().stream().map(FragmentSnapshot::piece).toList(), envelope);
     }
 
-    private static SeekablePrefix.Piece piece(FragmentAssembler.Held held) {
+    private static PrefixedImage.Piece piece(FragmentAssembler.Held held) {
         int payloadBytes = Fragment.HEADER_BYTES + held.fragment().part().size();
-        return new SeekablePrefix.Piece(
+        return new PrefixedImage.Piece(
                 Integer.BYTES + Long.BYTES + payloadBytes, () -> encode(held));
-    }
-
-    private static Image stream(Iterator<FragmentAssembler.Held> fragments, Image envelope) {
-        return new Image() {
-            @Override
-            public @Nullable Bytes next() {
-                return fragments.hasNext() ? encode(fragments.next()) : envelope.next();
-            }
-
-            @Override
-            public void close() {
-                envelope.close();
-            }
-        };
     }
 
     private static Bytes encode(FragmentAssembler.Held held) {

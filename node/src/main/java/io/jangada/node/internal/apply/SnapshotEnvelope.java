@@ -44,7 +44,7 @@ public final class SnapshotEnvelope {
                         : sectionedHeader(trigger, table, state);
         List<Bytes> parts = new ArrayList<>();
         addWithLength(header, parts);
-        return LazyPrefix.of(parts, machine);
+        return PrefixedImage.ofParts(parts, machine);
     }
 
     private static void addWithLength(List<Bytes> content, List<Bytes> to) {

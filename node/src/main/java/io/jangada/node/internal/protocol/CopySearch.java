@@ -1,7 +1,7 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.PeerMessage;
-import io.jangada.node.internal.wire.RepairCodec;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
@@ -99,7 +99,7 @@ final class CopySearch {
 
     private EntryRequest requestFor(DamagedEntry first) {
         long last = first.index();
-        while (last - first.index() + 1 < RepairCodec.ENTRIES_MAX
+        while (last - first.index() + 1 < RepairMessage.ENTRIES_MAX
                 && damaged.contains(last + 1, first.term())) {
             last++;
         }

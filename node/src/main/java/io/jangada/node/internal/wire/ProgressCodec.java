@@ -19,7 +19,7 @@ import java.util.List;
  * has. Every transport delivers those, and an older release answers that it lacks the snapshot. The
  * leader thus never has to take silence for an older release.
  */
-public final class ProgressCodec {
+final class ProgressCodec {
     /** Shares its range with the types of the repair messages. */
     private static final byte REPORT = 32;
 
@@ -27,10 +27,13 @@ public final class ProgressCodec {
 
     private ProgressCodec() {}
 
-    public static Frame encode(long group, ProgressMessage message) {
+    static Frame encode(long group, ProgressMessage message) {
         return switch (message) {
             case Request(long term, long sequence) ->
-                    new Frame(group, new Message.FetchSnapshot(term, 0, term, sequence), List.of());
+                    new Frame(
+                            group,
+                            new Message.FetchSnapshot(term, PeerCodec.NO_SNAPSHOT, term, sequence),
+                            List.of());
             case Unsupported unsupported ->
                     new Frame(group, chunk(unsupported, Sizes.NONE), List.of());
             case Report report -> {
@@ -47,15 +50,21 @@ public final class ProgressCodec {
 
     private static Message chunk(ProgressMessage response, Sizes sizes) {
         return new Message.SnapshotChunk(
-                response.term(), 0, response.term(), response.sequence(), sizes);
+                response.term(),
+                PeerCodec.NO_SNAPSHOT,
+                response.term(),
+                response.sequence(),
+                sizes);
     }
 
     /** Returns null for any other message, and for a malformed one. */
-    public static @Nullable ProgressMessage decode(Message message, List<Payload> payloads) {
-        if (message instanceof Message.FetchSnapshot fetch && fetch.lastIncludedIndex() == 0) {
+    static @Nullable ProgressMessage decode(Message message, List<Payload> payloads) {
+        if (message instanceof Message.FetchSnapshot fetch
+                && fetch.lastIncludedIndex() == PeerCodec.NO_SNAPSHOT) {
             return new Request(fetch.lastIncludedTerm(), fetch.offset());
         }
-        if (!(message instanceof Message.SnapshotChunk chunk) || chunk.lastIncludedIndex() != 0) {
+        if (!(message instanceof Message.SnapshotChunk chunk)
+                || chunk.lastIncludedIndex() != PeerCodec.NO_SNAPSHOT) {
             return null;
         }
         if (payloads.isEmpty()) {

@@ -29,10 +29,7 @@ import java.util.List;
  * Carries a {@link RepairMessage} as the payload of a {@link Message.SnapshotChunk} for index 0,
  * which no snapshot has. Every transport thus delivers it, on the connection for bulk data.
  */
-public final class RepairCodec {
-    /** The most entries in one request or response. */
-    public static final int ENTRIES_MAX = 1024;
-
+final class RepairCodec {
     private static final byte ENTRY_REQUEST = 1;
     private static final byte ENTRY_RESPONSE = 2;
     private static final byte SNAPSHOT_REQUEST = 3;
@@ -44,18 +41,12 @@ public final class RepairCodec {
 
     private RepairCodec() {}
 
-    /**
-     * Whether {@code message} stands for a repair message. Its term is the sender's durable one.
-     */
-    public static boolean isRepair(Message message) {
-        return message instanceof Message.SnapshotChunk chunk && chunk.lastIncludedIndex() == 0;
-    }
-
-    public static Frame encode(long group, long durableTerm, RepairMessage message) {
+    static Frame encode(long group, long durableTerm, RepairMessage message) {
         Bytes bytes = Bytes.owned(encode(message).array());
         return new Frame(
                 group,
-                new Message.SnapshotChunk(durableTerm, 0, 0, 0, Sizes.of(bytes.size())),
+                new Message.SnapshotChunk(
+                        durableTerm, PeerCodec.NO_SNAPSHOT, 0, 0, Sizes.of(bytes.size())),
                 List.of(new Payload(Payload.Kind.COMMAND, bytes)));
     }
 
@@ -105,7 +96,7 @@ public final class RepairCodec {
     }
 
     /** Returns null if the payloads are malformed, or a message of a later release. */
-    public static @Nullable RepairMessage decode(List<Payload> payloads) {
+    static @Nullable RepairMessage decode(List<Payload> payloads) {
         if (payloads.size() != 1) {
             return null;
         }
@@ -133,7 +124,7 @@ public final class RepairCodec {
         long first = from.getLong();
         long last = from.getLong();
         long entryTerm = from.getLong();
-        boolean valid = first > 0 && last >= first && last - first < ENTRIES_MAX;
+        boolean valid = first > 0 && last >= first && last - first < RepairMessage.ENTRIES_MAX;
         return valid ? new EntryRequest(first, last, entryTerm) : null;
     }
 
@@ -142,7 +133,7 @@ public final class RepairCodec {
         long entryTerm = from.getLong();
         byte code = from.get();
         List<Payload> payloads = new ArrayList<>();
-        while (from.hasRemaining() && payloads.size() < ENTRIES_MAX) {
+        while (from.hasRemaining() && payloads.size() < RepairMessage.ENTRIES_MAX) {
             Payload payload = decodePayload(from);
             if (payload == null) {
                 return null;
@@ -167,7 +158,7 @@ public final class RepairCodec {
         Bytes bytes = Bytes.copyOf(from.slice(from.position(), size));
         from.position(from.position() + size);
         if (code == Payload.Kind.CONFIGURATION.code()) {
-            var unused = Codec.decodeMembers(bytes);
+            Codec.decodeMembers(bytes); // Throws if it is malformed.
         }
         for (Payload.Kind kind : Payload.Kind.values()) {
             if (kind.code() == code) {

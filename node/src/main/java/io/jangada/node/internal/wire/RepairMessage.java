@@ -13,6 +13,9 @@ import java.util.List;
  * one entry in the whole cluster, so any member's copy is the right one (Raft thesis §3.5).
  */
 public sealed interface RepairMessage {
+    /** The most entries in one request or response. */
+    int ENTRIES_MAX = 1024;
+
     /** Asks for the entries {@code first} to {@code last}, which all have {@code entryTerm}. */
     record EntryRequest(long first, long last, long entryTerm) implements RepairMessage {}
 

@@ -47,7 +47,7 @@ final class RepairCodecTest {
         for (RepairMessage message : MESSAGES) {
             Frame frame = RepairCodec.encode(0, 3, message);
 
-            assertThat(RepairCodec.isRepair(frame.message())).isTrue();
+            assertThat(PeerCodec.decode(frame)).isInstanceOf(PeerMessage.Repair.class);
             assertThat(frame.message().term()).isEqualTo(3);
             assertThat(RepairCodec.decode(frame.payloads())).isEqualTo(message);
         }
@@ -79,7 +79,7 @@ final class RepairCodecTest {
         Payload malformed = new Payload(Payload.Kind.CONFIGURATION, Bytes.utf8("nonsense"));
         for (RepairMessage message :
                 List.of(
-                        new RepairMessage.EntryRequest(1, 1 + RepairCodec.ENTRIES_MAX, 1),
+                        new RepairMessage.EntryRequest(1, 1 + RepairMessage.ENTRIES_MAX, 1),
                         new RepairMessage.EntryRequest(0, 1, 1),
                         new RepairMessage.EntryResponse(1, 1, Availability.INTACT, List.of()),
                         new RepairMessage.EntryResponse(
