@@ -77,6 +77,9 @@
     <spring-security.version>7.2.0</spring-security.version>
     <!-- Where jars and lib/ go, below each module's target. ./jangada builds into /staged and installs only a complete build. -->
     <staging.path></staging.path>
+    <!-- The number of JVMs that share the unit tests of a module, and its end-to-end tests. -->
+    <test.forks>1</test.forks>
+    <it.forks>1</it.forks>
     <test.heap>1g</test.heap>
     <!-- The highest JIT tier of test JVMs: 4 for tests that run little code very often, 1 for those that run much code a few times. -->
     <test.tier>4</test.tier>
@@ -188,6 +191,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <forkCount>${test.forks}</forkCount>
             <!-- Kills a test JVM that hangs, and reports the test that was running. -->
             <forkedProcessTimeoutInSeconds>${test.seconds.max}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -247,6 +251,7 @@
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <forkCount>${it.forks}</forkCount>
           <environmentVariables>
             <JANGADA_NO_BUILD>1</JANGADA_NO_BUILD>
           </environmentVariables>

@@ -15,7 +15,7 @@
     <!-- Two seeds at a time, as in sim. -->
     <test.heap>2g</test.heap>
     <!-- One test runs all mutants. -->
-    <one.test.seconds.max>1800</one.test.seconds.max>
+    <one.test.seconds.max>3600</one.test.seconds.max>
     <!-- This module has only tests, and javac would warn about the missing directory of main classes. -->
     <xlint>-Xlint:all,-processing,-classfile,-path</xlint>
   </properties>

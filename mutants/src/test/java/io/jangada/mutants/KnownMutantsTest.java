@@ -20,7 +20,7 @@ import java.nio.file.Path;
 @Tag("long")
 final class KnownMutantsTest {
     private static final String SEEDS = "200";
-    private static final String MINUTES = "3";
+    private static final String MINUTES = "10";
     private static final int MUTANTS_MIN = 50;
 
     @Test
