@@ -79,6 +79,45 @@ final class ArchitectureTest {
     }
 
     @Test
+    void protocolIsPure() {
+        JavaClasses protocol =
+                ProjectModule.NODE
+                        .classes()
+                        .that(
+                                JavaClass.Predicates.resideInAPackage(
+                                        "io.jangada.node.internal.protocol"));
+        ArchitectureRules.pure().check(protocol);
+        // Of its module it uses only values and the observer, so no port can bring effects in.
+        assertThat(
+                        protocol.stream()
+                                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                                .map(dependency ->
+                                        dependency.getTargetClass().getBaseComponentType())
+                                .filter(type -> !type.isRecord() && !type.isEnum())
+                                .filter(type ->
+                                        type.getPackageName()
+                                                .matches(
+                                                        "io.jangada.node(?!.internal.(protocol|wire)).*"))
+                                .map(JavaClass::getSimpleName))
+                .containsOnly("Observer", "ReadmissionPlan", "Ruling");
+    }
+
+    @Test
+    void onlyTheProtocolAndItsReplayStepTheCore() {
+        assertThat(
+                        ProjectModule.NODE.classes().stream()
+                                .flatMap(type -> type.getAccessesFromSelf().stream())
+                                .filter(access ->
+                                        access.getTargetOwner()
+                                                .getName()
+                                                .equals("io.jangada.raft.Raft"))
+                                .filter(access ->
+                                        access.getName().matches("step|repair|restoreCommitIndex"))
+                                .map(access -> access.getOriginOwner().getSimpleName()))
+                .containsOnly("ProtocolState", "Replay");
+    }
+
+    @Test
     void kvIsPureApartFromPublishingToReaders() {
         DescribedPredicate<JavaClass> storagePort =
                 JavaClass.Predicates.resideInAPackage("io.jangada.kv.engine")

@@ -16,15 +16,4 @@ public record BootClaim(
         long readmission,
         boolean refused,
         boolean emptyLog,
-        boolean soleVoter) {
-
-    /**
-     * Whether the log is known to come from this cluster. Two separate histories can have different
-     * entries with the same index and term, which no leader would notice.
-     *
-     * @param otherIncarnation whether the cluster knew the member with another directory
-     */
-    boolean hasCompatibleLog(boolean otherIncarnation) {
-        return !soleVoter && (emptyLog || !otherIncarnation);
-    }
-}
+        boolean soleVoter) {}

@@ -1,6 +1,11 @@
 package io.jangada.node.boot;
 
-import io.jangada.node.boot.BootState.PeerBoot;
+import io.jangada.node.internal.protocol.BootRules;
+import io.jangada.node.internal.protocol.BootRules.Committed;
+import io.jangada.node.internal.protocol.BootRules.ConnectedBoot;
+import io.jangada.node.internal.protocol.BootRules.RefusedDirectory;
+import io.jangada.node.internal.protocol.BootState;
+import io.jangada.node.internal.protocol.CloneDetector;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -12,18 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Keeps a data directory that went back in time from voting. It shows this member's latest boots to
@@ -38,14 +42,6 @@ import java.util.function.LongSupplier;
  * UncheckedIOException} if it fails. The others never block, so the Raft thread may call them.
  */
 public final class BootGuard {
-    private static final Ruling ACCEPTED = new Ruling.Accepted();
-
-    /** The re-admissions of the committed configuration, which is in effect at {@code position}. */
-    private record Committed(SortedMap<ServerId, Readmission> all, LogPosition position) {}
-
-    /** The directory that was last refused for a peer. */
-    private record RefusedDirectory(BootClaim claim, boolean otherIncarnation) {}
-
     private final Identity identity;
     private final BootFile file;
     private final LongSupplier random;
@@ -54,7 +50,7 @@ public final class BootGuard {
     private final CloneDetector clones = new CloneDetector();
     private final Map<ServerId, RefusedDirectory> refusedPeers = new ConcurrentSkipListMap<>();
     private final Set<ServerId> acceptedBy = new ConcurrentSkipListSet<>();
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<Connection, ConnectedBoot> connections = new ConcurrentHashMap<>();
 
     /** Replaced after the write, so that no hello relies on a value that is not durable. */
     private volatile BootState state;
@@ -98,24 +94,10 @@ public final class BootGuard {
             Disk disk, Identity identity, LongSupplier random, LongSupplier clock)
             throws IOException {
         BootFile file = BootFile.open(disk, identity);
-        BootState state = afterBoot(file.body(), identity.clusterId(), random.getAsLong());
+        BootState state =
+                BootState.afterBoot(file.body(), identity.clusterId(), random.getAsLong());
         file.write(state.encode());
         return new BootGuard(identity, file, state, random, clock);
-    }
-
-    private static BootState afterBoot(@Nullable ByteBuffer body, long clusterId, long bootId) {
-        if (body == null) {
-            return BootState.initial(clusterId, BootHistory.first(bootId));
-        }
-        BootState stored = BootState.decode(body);
-        if (stored.clusterId() != clusterId) {
-            // The operator has forced a new cluster, whose history is whatever this directory has.
-            // Its old configurations still name the re-admission, and new members replay them.
-            return BootState.initial(clusterId, stored.history().next(bootId))
-                    .asReadmitted(stored.readmission(), LogPosition.START);
-        }
-        // Restarts of a refused directory must not push the evidence out of its history.
-        return stored.refused() ? stored : stored.withNextBoot(bootId);
     }
 
     // This member's own directory.
@@ -158,25 +140,14 @@ public final class BootGuard {
      * left over from an earlier cluster with the same settings.
      */
     public synchronized boolean onRuling(Ruling ruling) {
-        switch (ruling) {
-            case Ruling.Accepted ignored -> {}
-            case Ruling.Deferred ignored -> {}
-            case Ruling.Refused(var cause, long readmission, var byLeader) -> {
-                if (readmission == state.readmission() && cause != Ruling.Cause.OTHER_INCARNATION) {
-                    return markRefused();
-                }
-            }
-            case Ruling.Readmitted(var readmission, var catchUp) -> {
-                if (readmission.number() > state.readmission() && readmission.admits(claim())) {
-                    // The new boot sets this directory apart from copies made while it was refused.
-                    store(
-                            state.asReadmitted(readmission.number(), catchUp)
-                                    .withNextBoot(random.getAsLong()));
-                    return true;
-                }
-            }
+        if (ruling instanceof Ruling.Readmitted offer
+                && state.isReadmittedBy(offer.readmission(), claim())) {
+            store(state.afterReadmission(offer, random.getAsLong()));
+            return true;
         }
-        return false;
+        return ruling instanceof Ruling.Refused refusal
+                && state.isRefusedBy(refusal)
+                && markRefused();
     }
 
     /**
@@ -194,12 +165,7 @@ public final class BootGuard {
      * is re-admitted. Returns false if it was refused already.
      */
     public synchronized boolean markRefused() {
-        if (state.refused()) {
-            return false;
-        }
-        state = state.asRefused(); // even if the write fails
-        store(state);
-        return true;
+        return restrict(BootState::asRefused);
     }
 
     /** The rules for this directory while it is empty. Internal to Jangada. */
@@ -207,48 +173,30 @@ public final class BootGuard {
         return founding;
     }
 
-    /** Whether this directory has neither a log nor a re-admission. */
-    boolean isBlank() {
-        return emptyLog && state.readmission() == 0;
+    BootState state() {
+        return state;
     }
 
-    SortedMap<ServerId, Objection> objections() {
-        return state.objections();
+    boolean hasEmptyLog() {
+        return emptyLog;
     }
 
-    synchronized void recordObjection(ServerId peer, Objection objection) {
-        SortedMap<ServerId, Objection> next = new TreeMap<>(state.objections());
-        if (isBlank()
-                && next.put(peer, objection) != objection
-                && next.size() <= BootState.OBJECTIONS_MAX) {
-            state = state.withObjections(next); // even if the write fails
-            store(state);
+    /** Makes a change that holds even if its write fails. Returns false if nothing changes. */
+    synchronized boolean restrict(UnaryOperator<BootState> change) {
+        BootState next = change.apply(state);
+        if (next.equals(state)) {
+            return false;
         }
+        state = next;
+        store(next);
+        return true;
     }
 
-    /** Refuses this directory, whose log is that of a cluster that {@code peer} already has. */
-    synchronized void revokeFounding(ServerId peer, Objection objection) {
-        if (!state.refused()) {
-            state = state.withObjections(new TreeMap<>(Map.of(peer, objection)));
-            markRefused();
-        }
-    }
-
-    boolean isNewCluster() {
-        return state.newCluster();
-    }
-
-    synchronized void endNewCluster() {
-        if (state.newCluster()) {
-            state = state.withNewCluster(false); // even if the write fails
-            store(state);
-        }
-    }
-
-    synchronized void withdrawObjection(ServerId peer) {
-        SortedMap<ServerId, Objection> next = new TreeMap<>(state.objections());
-        if (next.remove(peer) != null) {
-            store(state.withObjections(next));
+    /** Makes a change that holds once it is durable. */
+    synchronized void update(UnaryOperator<BootState> change) {
+        BootState next = change.apply(state);
+        if (!next.equals(state)) {
+            store(next);
         }
     }
 
@@ -281,13 +229,10 @@ public final class BootGuard {
      */
     public synchronized Ruling judge(
             ServerId peer, BootClaim claim, long knownIncarnation, boolean verified) {
-        Ruling ruling = decide(peer, claim, knownIncarnation, verified);
+        Ruling ruling =
+                rules().decide(peer, claim, knownIncarnation, verified, clones, clock.getAsLong());
         if (verified && ruling instanceof Ruling.Accepted) {
-            PeerBoot boot = PeerBoot.of(claim);
-            boolean newCluster = founding.observeHello(peer, claim, state);
-            if (!boot.equals(state.peers().get(peer)) || newCluster != state.newCluster()) {
-                store(state.withPeer(peer, boot).withNewCluster(newCluster));
-            }
+            update(now -> now.afterAccepting(peer, claim, founding.observeHello(peer, claim)));
             if (founding.hasBegun() && !claim.emptyLog() && !emptyLog) {
                 recordPartner(peer); // Two followers exchange no entries.
             }
@@ -319,15 +264,7 @@ public final class BootGuard {
      * re-admitted. A hello shows them. Internal to Jangada.
      */
     public SortedMap<ServerId, Long> partners() {
-        BootState now = state;
-        SortedMap<ServerId, Long> incarnations = new TreeMap<>();
-        now.peers()
-                .forEach((peer, known) -> {
-                    if (known.readmission() == 0 && now.partners().contains(peer)) {
-                        incarnations.put(peer, known.incarnation());
-                    }
-                });
-        return incarnations;
+        return state.partnerIncarnations();
     }
 
     /**
@@ -338,128 +275,41 @@ public final class BootGuard {
      * @param theirs the peer's {@link #partners}
      */
     public boolean hasOtherHistory(ServerId peer, Map<ServerId, Long> theirs) {
-        return !state.peers().containsKey(peer)
-                && partners().entrySet().stream()
-                        .anyMatch(own ->
-                                !own.getValue()
-                                        .equals(theirs.getOrDefault(own.getKey(), own.getValue())));
+        return state.hasOtherHistory(peer, theirs);
     }
 
-    private Ruling decide(ServerId peer, BootClaim claim, long knownIncarnation, boolean verified) {
-        if (claim.readmission() < readmissionInEffect(peer)) {
-            return decideOutdated(peer, claim);
-        }
-        PeerBoot known = state.peers().get(peer);
-        // A higher number is believed, or a member that missed the change could refuse its leader.
-        boolean readmitted = claim.readmission() > acceptedReadmission(peer);
-        long incarnation = known == null ? knownIncarnation : known.incarnation();
-        boolean otherIncarnation = incarnation != 0 && incarnation != claim.incarnation();
-        if (!readmitted && otherIncarnation) {
-            return refuse(Ruling.Cause.OTHER_INCARNATION, claim);
-        }
-        // The number may be from an earlier cluster. If it is from this one, the leader sends the
-        // change, or is outdated and this voter soon loses it.
-        if (otherIncarnation
-                && voter
-                && leaderKnown
-                && claim.readmission() > readmissionInEffect(peer)) {
-            return new Ruling.Deferred(
-                    "this member has another data directory, with a re-admission that the cluster"
-                            + " does not know; if it is from an earlier cluster, empty it");
-        }
-        if (!readmitted && known != null && claim.history().contradicts(known.boot())) {
-            return refuse(Ruling.Cause.ROLLED_BACK, claim);
-        }
-        if (claim.refused()) {
-            return refuse(Ruling.Cause.ALREADY_REFUSED, claim);
-        }
-        Boot boot = claim.history().latest();
-        if (!readmitted && isOtherBootConnected(peer, boot, claim.readmission())) {
-            return verified && clones.observeNewBoot(peer, boot, clock.getAsLong())
-                    ? refuse(Ruling.Cause.CLONED, claim)
-                    : new Ruling.Deferred("an earlier start of this member is still connected");
-        }
-        return ACCEPTED;
-    }
-
-    /** Rules on a directory that has not taken the member's latest re-admission. */
-    private Ruling decideOutdated(ServerId peer, BootClaim claim) {
-        Committed now = committed;
-        Readmission readmission = now.all().get(peer);
-        PeerBoot known = state.peers().get(peer);
-        long number = readmissionInEffect(peer);
-        if (known != null && known.readmission() == number) {
-            boolean lateHello =
-                    readmission != null
-                            && readmission.admits(claim)
-                            && isOtherBootConnected(peer, claim.history().latest(), number);
-            return lateHello
-                    ? new Ruling.Deferred("this member is connected as re-admitted")
-                    : refuseReplaced(claim, known.incarnation());
-        }
-        if (readmission == null || readmission.number() < number) {
-            return new Ruling.Deferred("this member's re-admission is not committed yet");
-        }
-        return readmission.admits(claim)
-                ? new Ruling.Readmitted(readmission, now.position())
-                : refuseReplaced(claim, readmission.incarnation());
-    }
-
-    private Ruling refuseReplaced(BootClaim claim, long incarnation) {
-        boolean same = claim.incarnation() == incarnation;
-        return refuse(same ? Ruling.Cause.REPLACED : Ruling.Cause.OTHER_INCARNATION, claim);
-    }
-
-    private Ruling refuse(Ruling.Cause cause, BootClaim claim) {
-        return new Ruling.Refused(cause, claim.readmission(), leads);
-    }
-
-    private long acceptedReadmission(ServerId peer) {
-        PeerBoot known = state.peers().get(peer);
-        return known == null ? 0 : known.readmission();
-    }
-
-    /** The highest re-admission of {@code peer} that this member knows of, committed or not. */
-    private long readmissionInEffect(ServerId peer) {
-        long configured = Math.max(number(latest, peer), number(committed.all(), peer));
-        return Math.max(configured, acceptedReadmission(peer));
-    }
-
-    private static long number(SortedMap<ServerId, Readmission> all, ServerId peer) {
-        Readmission one = all.get(peer);
-        return one == null ? 0 : one.number();
-    }
-
-    private boolean isOtherBootConnected(ServerId peer, Boot boot, long readmission) {
-        return connections.stream()
-                .anyMatch(each ->
-                        each.peer.equals(peer)
-                                && each.readmission >= readmission
-                                && !each.boot.equals(boot));
+    private BootRules rules() {
+        return new BootRules(
+                identity.memberId(),
+                state,
+                latest,
+                committed,
+                leads,
+                voter && leaderKnown,
+                connections.values());
     }
 
     /** Registers an inbound connection whose claim was accepted. Close it when it ends. */
     public Connection connect(ServerId peer, BootClaim claim) {
         Connection connection = new Connection(peer, claim);
-        connections.add(connection);
+        connections.put(
+                connection, new ConnectedBoot(peer, claim.history().latest(), claim.readmission()));
         return connection;
     }
 
     /** An accepted inbound connection. The transport checks it before it delivers frames. */
     public final class Connection {
         private final ServerId peer;
-        private final Boot boot;
         private final long readmission;
 
         private Connection(ServerId peer, BootClaim claim) {
             this.peer = peer;
-            this.boot = claim.history().latest();
             this.readmission = claim.readmission();
         }
 
         /** Whether a re-admission has superseded the hello. The transport ends the connection. */
         public boolean isFenced() {
-            return readmission < readmissionInEffect(peer);
+            return readmission < rules().readmissionInEffect(peer);
         }
 
         /**
@@ -499,36 +349,7 @@ public final class BootGuard {
 
     /** Prepares the re-admission of the directory that this member last refused for a peer. */
     public ReadmissionPlan planReadmission(ServerId peer) {
-        RefusedDirectory refused = refusedPeers.get(peer);
-        if (refused == null) { // The command line recognizes this text, and asks other members.
-            return new ReadmissionPlan.Rejected(
-                    ("member %s has not refused member %s; start that member on the data directory"
-                                    + " that it is to keep, and try again once it is refused")
-                            .formatted(identity.memberId(), peer));
-        }
-        BootClaim claim = refused.claim();
-        Boot boot = claim.history().latest();
-        if (isOtherBootConnected(peer, boot, readmissionInEffect(peer))) {
-            return new ReadmissionPlan.Rejected(
-                    "another copy of member %s is running and accepted; stop one of the two"
-                            .formatted(peer));
-        }
-        if (!claim.hasCompatibleLog(refused.otherIncarnation())) {
-            return new ReadmissionPlan.Rejected(
-                    ("the log of member %s may come from another cluster; empty its data directory,"
-                                    + " start it with --initial-cluster-state existing and all"
-                                    + " members in --initial-cluster, and try again")
-                            .formatted(peer));
-        }
-        Readmission configured = latest.get(peer);
-        if (configured != null
-                && configured.number() > Math.max(claim.readmission(), acceptedReadmission(peer))
-                && configured.admits(claim)) {
-            return new ReadmissionPlan.Ready(configured); // The request is a repetition.
-        }
-        long number = Math.max(readmissionInEffect(peer), claim.readmission()) + 1;
-        return new ReadmissionPlan.Ready(
-                new Readmission(number, claim.incarnation(), boot, refused.otherIncarnation()));
+        return rules().planReadmission(peer, refusedPeers.get(peer));
     }
 
     // Called by the Raft thread.

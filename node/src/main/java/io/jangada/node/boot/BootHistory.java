@@ -2,7 +2,6 @@ package io.jangada.node.boot;
 
 import io.jangada.raft.Check;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,32 +22,8 @@ public record BootHistory(long epoch, List<Long> ids) {
                 "a boot history must have 1 to 128 boots and no more than its epoch");
     }
 
-    static BootHistory first(long id) {
-        return new BootHistory(1, List.of(id));
-    }
-
-    /** Returns the history after one more boot. */
-    BootHistory next(long id) {
-        List<Long> next = new ArrayList<>(ids.subList(ids.size() == BOOTS_MAX ? 1 : 0, ids.size()));
-        next.add(id);
-        return new BootHistory(epoch + 1, next);
-    }
-
     /** Returns the latest boot. */
     public Boot latest() {
         return new Boot(epoch, ids.getLast());
-    }
-
-    boolean contains(Boot boot) {
-        long age = epoch - boot.epoch();
-        return age >= 0 && age < ids.size() && ids.get(ids.size() - 1 - (int) age) == boot.id();
-    }
-
-    /**
-     * Whether this history proves that the directory never made {@code boot}. It proves nothing
-     * about a boot that is older than all it holds.
-     */
-    boolean contradicts(Boot boot) {
-        return boot.epoch() > epoch - ids.size() && !contains(boot);
     }
 }

@@ -1,5 +1,10 @@
 package io.jangada.node.boot;
 
+import io.jangada.node.internal.protocol.Admission;
+import io.jangada.node.internal.protocol.BootState;
+import io.jangada.node.internal.protocol.Founders;
+import io.jangada.node.internal.protocol.Founders.Contact;
+import io.jangada.node.internal.protocol.Objection;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -7,13 +12,13 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,34 +33,12 @@ import java.util.function.LongSupplier;
  * <p>Internal to Jangada: public only for its other modules.
  */
 public final class FoundingGuard {
-    /** The outcome of the latest hello to a peer. */
-    private enum Contact {
-        ACCEPTED,
-        REFUSED,
-        UNREACHABLE
-    }
-
-    /** For how many times the wait a sole founder gives way to a cluster that knows it. */
-    private static final int PROBATION_WAITS = 10;
-
     private final ServerId self;
     private final BootGuard boots;
     private final LongSupplier clock;
-
-    /** The founders that have neither answered nor been given up. */
-    private final Set<ServerId> awaited = new ConcurrentSkipListSet<>();
-
-    /** The founders at whose address a server with data runs that has not accepted this member. */
-    private final Set<ServerId> holdingData = new ConcurrentSkipListSet<>();
-
-    private final Map<ServerId, Contact> contacts = new ConcurrentSkipListMap<>();
-
-    /** The other founders; none unless this founder has an empty log or a new cluster. */
-    private final Set<ServerId> founders = new ConcurrentSkipListSet<>();
+    private final AtomicReference<Founders> founders = new AtomicReference<>(Founders.NONE);
 
     private volatile Members members = Members.NONE;
-    private volatile long giveUpNanos;
-    private volatile long probationEndNanos;
     private volatile boolean startedBlank;
     private volatile boolean foundedAlone;
     private volatile boolean begun;
@@ -87,17 +70,16 @@ public final class FoundingGuard {
      * @param waitNanos how long to keep trying a founder that cannot be reached
      */
     public void begin(Collection<ServerId> peers, long waitNanos) {
-        long now = clock.getAsLong();
-        giveUpNanos = now + waitNanos;
-        probationEndNanos = now + PROBATION_WAITS * waitNanos;
-        begun = true;
         Members initial = members;
+        List<ServerId> others =
+                (isBlank() || isNewCluster()) && initial.isVoter(self)
+                        ? peers.stream()
+                                .filter(peer -> initial.isVoter(peer) && !peer.equals(self))
+                                .toList()
+                        : List.of();
+        founders.set(Founders.asking(others, clock.getAsLong(), waitNanos));
+        begun = true;
         foundedAlone = startedBlank && isAlone();
-        if ((boots.isBlank() || boots.isNewCluster()) && initial.isVoter(self)) {
-            peers.stream().filter(initial::isVoter).forEach(founders::add);
-            founders.remove(self);
-            awaited.addAll(founders);
-        }
     }
 
     /** Whether the transport supports this guard. */
@@ -107,26 +89,22 @@ public final class FoundingGuard {
 
     /** The peer has accepted this member's hello. */
     public void onAccepted(ServerId peer) {
-        boots.withdrawObjection(peer);
-        holdingData.remove(peer);
-        recordAnswer(peer, Contact.ACCEPTED);
+        boots.update(state -> state.withoutObjection(peer));
+        founders.updateAndGet(all -> all.withData(peer, false).withContact(peer, Contact.ACCEPTED));
     }
 
     /**
      * The peer's own hello shows data, so the cluster exists even if the peer cannot be reached.
      */
     public void onCalledWithData(ServerId peer) {
-        // Checked after the addition, because the acceptance may arrive on another thread.
-        if (founders.contains(peer) && holdingData.add(peer) && boots.isAcceptedBy(peer)) {
-            holdingData.remove(peer);
-        }
+        founders.updateAndGet(all -> boots.isAcceptedBy(peer) ? all : all.withData(peer, true));
     }
 
     /** The peer knows this member with another data directory. */
     public void onKnownWithOtherDirectory(ServerId peer) {
-        boots.recordObjection(peer, Objection.RAN_BEFORE);
+        recordObjection(peer, Objection.RAN_BEFORE);
         onKnownByUnlistedPeer(peer);
-        recordAnswer(peer, Contact.REFUSED);
+        founders.updateAndGet(all -> all.withContact(peer, Contact.REFUSED));
     }
 
     /**
@@ -147,8 +125,8 @@ public final class FoundingGuard {
     }
 
     private void giveWay(ServerId peer, Objection objection) {
-        if (isSoleFounder() && clock.getAsLong() - probationEndNanos < 0) {
-            boots.revokeFounding(peer, objection);
+        if (isSoleFounder() && founders().isOnProbation(clock.getAsLong())) {
+            boots.restrict(state -> state.withFoundingRevoked(peer, objection));
         }
     }
 
@@ -162,7 +140,7 @@ public final class FoundingGuard {
 
     /** The peer reports that the cluster has removed this member. */
     public void onRemoved(ServerId peer) {
-        if (founders.contains(peer)) {
+        if (founders().includes(peer)) {
             onKnownWithOtherDirectory(peer);
         }
     }
@@ -174,9 +152,9 @@ public final class FoundingGuard {
      */
     public void onOtherCluster(ServerId peer, boolean hasData) {
         if (!hasData) {
-            boots.withdrawObjection(peer);
-        } else if (founders.contains(peer)) {
-            boots.recordObjection(peer, Objection.OTHER_CLUSTER);
+            boots.update(state -> state.withoutObjection(peer));
+        } else if (founders().includes(peer)) {
+            recordObjection(peer, Objection.OTHER_CLUSTER);
         }
         onRefused(peer, hasData);
     }
@@ -188,64 +166,64 @@ public final class FoundingGuard {
      * @param hasData false if its log is known to be empty
      */
     public void onRefused(ServerId peer, boolean hasData) {
-        if (hasData && founders.contains(peer)) {
-            holdingData.add(peer);
-        } else {
-            holdingData.remove(peer);
-        }
-        recordAnswer(peer, Contact.REFUSED);
+        founders.updateAndGet(
+                all -> all.withData(peer, hasData).withContact(peer, Contact.REFUSED));
     }
 
     /**
-     * A hello got no answer, or its connection has ended. Only an attempt that began after the wait
-     * gives the peer up, so a pause of this member does not shorten the wait.
+     * A hello got no answer, or its connection has ended.
      *
      * @param attemptNanos how long ago the attempt began
      */
     public void onUnreachable(ServerId peer, long attemptNanos) {
-        if (clock.getAsLong() - attemptNanos - giveUpNanos >= 0 || !awaited.contains(peer)) {
-            recordAnswer(peer, Contact.UNREACHABLE);
-        }
+        long began = clock.getAsLong() - attemptNanos;
+        founders.updateAndGet(all -> all.withFailedAttempt(peer, began));
     }
 
-    /** Call it last: the Raft thread may vote as soon as no founder is awaited. */
-    private void recordAnswer(ServerId peer, Contact contact) {
-        if (founders.contains(peer)) {
-            contacts.put(peer, contact);
-            awaited.remove(peer);
-        }
+    /** Call it before the answer is noted: the member may vote once no founder is awaited. */
+    private void recordObjection(ServerId peer, Objection objection) {
+        boots.restrict(state -> state.withObjection(peer, objection, boots.hasEmptyLog()));
+    }
+
+    private boolean isBlank() {
+        return boots.state().isBlank(boots.hasEmptyLog());
     }
 
     /** Whether this member still waits for the answer of a founder. */
     public boolean isAsking() {
-        return boots.isBlank() && !awaited.isEmpty();
+        return isBlank() && !founders().select(Contact.AWAITED).isEmpty();
     }
 
     /** Whether a peer objects to this member's empty directory, or to the cluster it founded. */
     public boolean isRefused() {
-        return (boots.isBlank() || boots.isRefused()) && !boots.objections().isEmpty();
+        return boots.state().isObjectedTo(boots.hasEmptyLog());
     }
 
     /** Whether this member may send or receive {@code message}. */
     public boolean allows(Message message) {
-        if (!boots.isBlank()) {
-            return true;
-        }
-        return !isAsking() && !isRefused() && (holdingData.isEmpty() || !isFounding(message));
+        return verdict().allows(message);
     }
 
-    /** Whether the message asks to elect a member with an empty log. */
-    private static boolean isFounding(Message message) {
-        return (message instanceof Message.PreVote poll && poll.lastLogIndex() == 0)
-                || (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0);
+    /** Whether a member with an empty log may be elected. */
+    public boolean mayFound() {
+        return verdict() == Admission.Founding.OPEN;
+    }
+
+    private Admission.Founding verdict() {
+        return founders().verdict(boots.state(), boots.hasEmptyLog());
+    }
+
+    private Founders founders() {
+        return Objects.requireNonNull(founders.get());
     }
 
     /**
      * Takes an accepted hello, and returns the next value of {@link BootState#newCluster}. It is
      * written with the peer's boot, and so is durable before the first election.
      */
-    boolean observeHello(ServerId peer, BootClaim claim, BootState state) {
-        if (!begun || !boots.isBlank()) {
+    boolean observeHello(ServerId peer, BootClaim claim) {
+        BootState state = boots.state();
+        if (!begun || !isBlank()) {
             return state.newCluster();
         }
         return (state.newCluster() || state.peers().isEmpty())
@@ -261,36 +239,36 @@ public final class FoundingGuard {
     public void onVersionHeld() {
         if (!versionHeld) {
             versionHeld = true;
-            boots.endNewCluster();
+            boots.restrict(state -> state.withNewCluster(false));
         }
     }
 
     /** Whether this member saw its cluster founded, and no member hold the initial version. */
     public boolean isNewCluster() {
-        return boots.isNewCluster();
+        return boots.state().newCluster();
     }
 
     /** The founders that this member has asked, and that do not run as members of its cluster. */
     public SortedSet<ServerId> absentFounders() {
-        SortedSet<ServerId> absent = new TreeSet<>(contacts.keySet());
-        absent.removeIf(founder -> contacts.get(founder) == Contact.ACCEPTED);
-        return absent;
+        return founders().select(Contact.REFUSED, Contact.UNREACHABLE);
     }
 
     /** Says why this member does not found a cluster, and what to do; null if it may. */
     public @Nullable String describe() {
-        SortedMap<ServerId, Objection> objections = boots.objections();
+        SortedMap<ServerId, Objection> objections = boots.state().objections();
         if (boots.isRefused() && !objections.isEmpty()) {
             Map.Entry<ServerId, Objection> first = objections.firstEntry();
             return RefusalAdvice.foundedAgain(self, first.getKey(), first.getValue());
         }
-        if (!boots.isBlank()) {
+        if (!isBlank()) {
             return null;
         }
         if (!objections.isEmpty()) {
             Map.Entry<ServerId, Objection> first = objections.firstEntry();
             return RefusalAdvice.emptyDirectory(self, first.getKey(), first.getValue());
         }
+        Set<ServerId> awaited = founders().select(Contact.AWAITED);
+        Set<ServerId> holdingData = founders().holdingData();
         if (!awaited.isEmpty()) {
             return "this member has no data, and is asking the members %s whether the cluster exists"
                     .formatted(awaited);

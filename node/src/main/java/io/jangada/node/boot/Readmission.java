@@ -9,16 +9,4 @@ package io.jangada.node.boot;
  * @param boot the boot in which the admitted directory was refused
  * @param otherIncarnation whether the cluster knew the member with another incarnation before
  */
-public record Readmission(long number, long incarnation, Boot boot, boolean otherIncarnation) {
-    /**
-     * Whether {@code claim} comes from the admitted directory. A refused copy makes no more boots,
-     * so a later boot is a clone's. A wiped member stops instead, and has to boot again.
-     */
-    boolean admits(BootClaim claim) {
-        return claim.incarnation() == incarnation
-                && (otherIncarnation
-                        ? claim.history().contains(boot)
-                        : claim.history().latest().equals(boot))
-                && claim.hasCompatibleLog(otherIncarnation);
-    }
-}
+public record Readmission(long number, long incarnation, Boot boot, boolean otherIncarnation) {}

@@ -5,7 +5,6 @@ import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.protocol.Admission;
 import io.jangada.raft.Members;
-import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
@@ -40,7 +39,7 @@ final class BootGuardLink {
         Admission.Founding stage =
                 founding.isAsking() || founding.isRefused()
                         ? Admission.Founding.SILENT
-                        : founding.allows(new Message.PreVote(1, 0, 0))
+                        : founding.mayFound()
                                 ? Admission.Founding.OPEN
                                 : Admission.Founding.JOIN_ONLY;
         return new Admission(guard.isRefused(), guard.catchUpPosition(), stage);

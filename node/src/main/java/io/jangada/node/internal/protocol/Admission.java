@@ -1,6 +1,7 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.boot.LogPosition;
+import io.jangada.raft.Message;
 
 /**
  * What the peers have decided about this member's data directory.
@@ -17,7 +18,17 @@ public record Admission(boolean refused, LogPosition catchUp, Founding founding)
         /** Another founder has data, so no member with an empty log may be elected. */
         JOIN_ONLY,
         /** A founder has yet to answer, or a peer objects. */
-        SILENT
+        SILENT;
+
+        public boolean allows(Message message) {
+            return this == OPEN || (this == JOIN_ONLY && !isFounding(message));
+        }
+
+        /** Whether the message asks to elect a member with an empty log. */
+        private static boolean isFounding(Message message) {
+            return (message instanceof Message.PreVote poll && poll.lastLogIndex() == 0)
+                    || (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0);
+        }
     }
 
     /** Whether the member exchanges no messages at all. */

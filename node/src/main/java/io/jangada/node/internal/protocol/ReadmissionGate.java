@@ -66,7 +66,7 @@ final class ReadmissionGate {
     }
 
     private boolean allows(Admission admission, Message message) {
-        if (admission.founding() == Admission.Founding.JOIN_ONLY && isFounding(message)) {
+        if (!admission.founding().allows(message)) {
             return false;
         }
         return mayVote(admission)
@@ -81,12 +81,6 @@ final class ReadmissionGate {
                     // This member has lost its term, and so its promise to ignore old leaders.
                     default -> message.term() >= admission.catchUp().term();
                 };
-    }
-
-    /** Whether the message asks to elect a member with an empty log. */
-    private static boolean isFounding(Message message) {
-        return (message instanceof Message.PreVote poll && poll.lastLogIndex() == 0)
-                || (message instanceof Message.RequestVote vote && vote.lastLogIndex() == 0);
     }
 
     /**

@@ -1,12 +1,22 @@
-package io.jangada.node.boot;
+package io.jangada.node.internal.protocol;
 
+import io.jangada.node.boot.Boot;
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.BootHistory;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.boot.Readmission;
+import io.jangada.node.boot.Ruling;
 import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,7 +36,7 @@ import java.util.TreeSet;
  * @param newCluster whether each peer that this founder met before its first entry began with an
  *     empty log, and no member has held the initial cluster version
  */
-record BootState(
+public record BootState(
         long clusterId,
         BootHistory history,
         long readmission,
@@ -43,13 +53,13 @@ record BootState(
     static final int OBJECTIONS_MAX = 32;
 
     /** The directory that a peer was last accepted with. */
-    record PeerBoot(long readmission, long incarnation, Boot boot) {
+    public record PeerBoot(long readmission, long incarnation, Boot boot) {
         static PeerBoot of(BootClaim claim) {
             return new PeerBoot(claim.readmission(), claim.incarnation(), claim.history().latest());
         }
     }
 
-    BootState {
+    public BootState {
         peers = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(peers));
         partners = new TreeSet<>(partners);
         partners.retainAll(peers.keySet());
@@ -70,10 +80,98 @@ record BootState(
                 false);
     }
 
+    /** The state after a start. {@code body} is the stored one, or null. */
+    public static BootState afterBoot(@Nullable ByteBuffer body, long clusterId, long bootId) {
+        if (body == null) {
+            return initial(clusterId, BootLineage.first(bootId));
+        }
+        BootState stored = decode(body);
+        if (stored.clusterId() != clusterId) {
+            // The operator has forced a new cluster, whose history is whatever this directory has.
+            // Its old configurations still name the re-admission, and new members replay them.
+            return initial(clusterId, BootLineage.next(stored.history(), bootId))
+                    .asReadmitted(stored.readmission(), LogPosition.START);
+        }
+        // Restarts of a refused directory must not push the evidence out of its history.
+        return stored.refused() ? stored : stored.withNextBoot(bootId);
+    }
+
+    /** Whether a refusal is evidence against this directory. See {@link BootGuard#onRuling}. */
+    public boolean isRefusedBy(Ruling.Refused refusal) {
+        return refusal.readmission() == readmission
+                && refusal.cause() != Ruling.Cause.OTHER_INCARNATION;
+    }
+
+    /** Whether a re-admission is new, and meant for the directory with the claim {@code own}. */
+    public boolean isReadmittedBy(Readmission offered, BootClaim own) {
+        return offered.number() > readmission && BootLineage.admits(offered, own);
+    }
+
+    /** The new boot sets this directory apart from copies made while it was refused. */
+    public BootState afterReadmission(Ruling.Readmitted ruling, long bootId) {
+        return asReadmitted(ruling.readmission().number(), ruling.catchUp()).withNextBoot(bootId);
+    }
+
+    public BootState afterAccepting(ServerId peer, BootClaim claim, boolean stillNewCluster) {
+        PeerBoot boot = PeerBoot.of(claim);
+        return boot.equals(peers.get(peer)) && stillNewCluster == newCluster
+                ? this
+                : withPeer(peer, boot).withNewCluster(stillNewCluster);
+    }
+
+    /** Whether this directory has neither a log nor a re-admission. */
+    public boolean isBlank(boolean emptyLog) {
+        return emptyLog && readmission == 0;
+    }
+
+    /** Whether a peer objects to this empty directory, or to the cluster that it founded. */
+    public boolean isObjectedTo(boolean emptyLog) {
+        return (isBlank(emptyLog) || refused) && !objections.isEmpty();
+    }
+
+    public BootState withObjection(ServerId peer, Objection objection, boolean emptyLog) {
+        SortedMap<ServerId, Objection> next = new TreeMap<>(objections);
+        next.put(peer, objection);
+        return isBlank(emptyLog) && next.size() <= OBJECTIONS_MAX ? withObjections(next) : this;
+    }
+
+    public BootState withoutObjection(ServerId peer) {
+        SortedMap<ServerId, Objection> next = new TreeMap<>(objections);
+        next.remove(peer);
+        return withObjections(next);
+    }
+
+    /** Refuses this directory, whose log is that of a cluster that {@code peer} already has. */
+    public BootState withFoundingRevoked(ServerId peer, Objection objection) {
+        SortedMap<ServerId, Objection> only = new TreeMap<>();
+        only.put(peer, objection);
+        return refused ? this : withObjections(only).asRefused();
+    }
+
+    /** See {@link BootGuard#partners}. */
+    public SortedMap<ServerId, Long> partnerIncarnations() {
+        SortedMap<ServerId, Long> incarnations = new TreeMap<>();
+        peers.forEach((peer, known) -> {
+            if (known.readmission() == 0 && partners.contains(peer)) {
+                incarnations.put(peer, known.incarnation());
+            }
+        });
+        return incarnations;
+    }
+
+    /** See {@link BootGuard#hasOtherHistory}. */
+    public boolean hasOtherHistory(ServerId peer, Map<ServerId, Long> theirs) {
+        return !peers.containsKey(peer)
+                && partnerIncarnations().entrySet().stream()
+                        .anyMatch(own ->
+                                !own.getValue()
+                                        .equals(theirs.getOrDefault(own.getKey(), own.getValue())));
+    }
+
     BootState withNextBoot(long id) {
         return new BootState(
                 clusterId,
-                history.next(id),
+                BootLineage.next(history, id),
                 readmission,
                 catchUp,
                 refused,
@@ -83,7 +181,7 @@ record BootState(
                 newCluster);
     }
 
-    BootState asRefused() {
+    public BootState asRefused() {
         return new BootState(
                 clusterId,
                 history,
@@ -127,7 +225,7 @@ record BootState(
                 newCluster);
     }
 
-    BootState withPartner(ServerId peer) {
+    public BootState withPartner(ServerId peer) {
         SortedSet<ServerId> next = new TreeSet<>(partners);
         next.add(peer);
         return new BootState(
@@ -155,7 +253,7 @@ record BootState(
                 newCluster);
     }
 
-    BootState withNewCluster(boolean next) {
+    public BootState withNewCluster(boolean next) {
         return new BootState(
                 clusterId,
                 history,
@@ -168,7 +266,7 @@ record BootState(
                 next);
     }
 
-    ByteBuffer encode() {
+    public ByteBuffer encode() {
         int longs = 5 + history.ids().size() + 5 * peers.size() + objections.size();
         ByteBuffer out =
                 ByteBuffer.allocate(longs * Long.BYTES + 5 + peers.size() + objections.size());

@@ -1,7 +1,7 @@
-package io.jangada.node.boot;
+package io.jangada.node.internal.protocol;
 
 /** A peer's evidence that an empty data directory must not take part in its cluster. */
-enum Objection {
+public enum Objection {
     /** The peer knows this member with another directory, or as removed. */
     RAN_BEFORE,
     /** A server with the data of another cluster answers at the peer's address. */

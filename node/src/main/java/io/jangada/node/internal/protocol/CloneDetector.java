@@ -1,5 +1,7 @@
-package io.jangada.node.boot;
+package io.jangada.node.internal.protocol;
 
+import io.jangada.node.boot.Boot;
+import io.jangada.node.boot.BootHistory;
 import io.jangada.raft.ServerId;
 
 import java.util.Map;
@@ -10,7 +12,7 @@ import java.util.TreeMap;
  * while the earlier one is connected, but only a clone's original keeps sending hellos. Not
  * thread-safe.
  */
-final class CloneDetector {
+public final class CloneDetector {
     /** A dead process's last hellos may still be in flight, so one alternation proves nothing. */
     private static final int ALTERNATIONS = 3;
 
@@ -31,9 +33,9 @@ final class CloneDetector {
     private final Map<ServerId, Suspect> suspects = new TreeMap<>();
 
     /** Notes an accepted hello. */
-    void onAccepted(ServerId peer, BootHistory history) {
+    public void onAccepted(ServerId peer, BootHistory history) {
         Suspect suspect = suspects.get(peer);
-        if (suspect != null && history.contains(suspect.boot)) {
+        if (suspect != null && BootLineage.contains(history, suspect.boot)) {
             suspects.remove(peer);
         } else if (suspect != null) {
             suspect.originalHeard = true;
