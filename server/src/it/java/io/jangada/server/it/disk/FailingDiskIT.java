@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * A member whose disk fails once under load stops at once, with one line that gives the reason. The
  * other members continue, the member recovers on restart, and no acknowledged write is lost.
  */
-@Tag("slow")
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class FailingDiskIT {
     /**
@@ -65,9 +65,14 @@ final class FailingDiskIT {
         CLIENTS.close();
     }
 
+    @Test
+    void leaderStopsWhenWalFsyncFails() {
+        stopsWhenWalWriteOrFsyncFails(true, "fdatasync", "EIO", 1, "Input/output error");
+    }
+
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
-        "true, fdatasync, EIO, 1, Input/output error",
         "false, fdatasync, EIO, 7, Input/output error",
         "true, pwrite64, EIO, 4, Input/output error",
         "false, pwrite64, ENOSPC, 3, no space left on device",
@@ -91,6 +96,7 @@ final class FailingDiskIT {
 
     /** The flush thread writes a table file, and then the manifest that lists it. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"true, write", "false, fdatasync"})
     void stopsWhenWriteOrFsyncOfTheStoreFails(boolean onLeader, String call) {
         int leader = CLUSTER.awaitLeader();
@@ -108,6 +114,7 @@ final class FailingDiskIT {
 
     /** Runs last, because its writes are not part of the clients' history. */
     @Test
+    @Tag("slow")
     @Order(Integer.MAX_VALUE)
     void replacesAStoreThatCannotBeRead() throws IOException {
         int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
@@ -145,6 +152,7 @@ final class FailingDiskIT {
 
     /** Both a candidate and a voter write the vote file before they send anything. */
     @Test
+    @Tag("slow")
     void stopsWhenVoteCannotBePersisted() {
         int leader = CLUSTER.awaitLeader();
         int victim = EndToEndCluster.others(leader)[0];

@@ -10,10 +10,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 
-/** A few power cuts of ext4 and xfs. */
-@Tag("slow")
+/** Two power cuts of ext4 and xfs. */
+@Tag("long")
 final class PowerCutIT {
-    private static final int CUTS = 5;
+    /** One cut of all members, and one of some. {@link ManyPowerCutsIT} makes more. */
+    private static final int CUTS = 2;
+
     private static final long SEED = 27;
 
     private static final LoopDisks DISKS = new LoopDisks(0);

@@ -11,6 +11,7 @@ import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,7 +24,7 @@ import java.util.stream.IntStream;
  * Partitions the leader from the other members. The majority continues under a new leader, the old
  * one steps down, and the history of clients on all members stays linearizable.
  */
-@Tag("slow")
+@Tag("long")
 final class PartitionIT {
     /** Ten election timeouts. */
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(10);
@@ -67,8 +68,14 @@ final class PartitionIT {
         CLIENTS.close();
     }
 
+    @Test
+    void isolatedLeaderIsReplaced() {
+        partitionedLeaderIsReplaced(PartitionDirection.BOTH_WAYS);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"TO_THE_LEADER", "FROM_THE_LEADER"})
+    @Tag("slow")
     void partitionedLeaderIsReplaced(PartitionDirection direction) {
         int leader = CLUSTER.awaitLeader();
         int[] others = EndToEndCluster.others(leader);
