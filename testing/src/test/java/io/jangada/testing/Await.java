@@ -31,15 +31,18 @@ public final class Await {
 
     /** Polls less often, for a condition that starts a process or burdens the one that it asks. */
     public static void sparingly(String description, BooleanSupplier condition) {
-        until(
-                description,
-                () -> {
-                    boolean holds = condition.getAsBoolean();
-                    if (!holds) {
-                        LockSupport.parkNanos(SPARING_POLL_NANOS);
-                    }
-                    return holds;
-                });
+        until(description, spaced(condition));
+    }
+
+    /** Returns a condition that pauses whenever it does not hold, as in {@link #sparingly}. */
+    public static BooleanSupplier spaced(BooleanSupplier condition) {
+        return () -> {
+            boolean holds = condition.getAsBoolean();
+            if (!holds) {
+                LockSupport.parkNanos(SPARING_POLL_NANOS);
+            }
+            return holds;
+        };
     }
 
     /** Returns whether {@code condition} became true within {@code limit}. */

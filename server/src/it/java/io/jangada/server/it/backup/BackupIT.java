@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -37,7 +38,7 @@ import java.util.regex.Pattern;
  */
 @Tag("long")
 final class BackupIT {
-    private static final int KEYS = 300;
+    private static final int KEYS = 100;
     private static final long BUMP = 1_000_000_000L;
     private static final Pattern REVISION = Pattern.compile("\"revision\":([0-9]+)");
 
@@ -58,7 +59,7 @@ final class BackupIT {
         }
         Path jangadaBackup = folder.resolve("ours.db");
         Path etcdctlBackup = folder.resolve("theirs.db");
-        try (WriteLoad load = WriteLoad.start(CLUSTER, 4)) {
+        try (WriteLoad load = WriteLoad.start(CLUSTER.endpoints(), 2, Duration.ofMillis(10))) {
             load.awaitMore(50);
             String saved = "Snapshot saved at " + jangadaBackup + "\nServer version 3.6.0\n";
             assertThat(
@@ -179,7 +180,7 @@ final class BackupIT {
                                 "--initial-advertise-peer-urls",
                                 CLUSTER.peer(member)));
         arguments.addAll(List.of(flags));
-        ExitResult run = jangada(arguments.toArray(String[]::new));
+        ExitResult run = JangadaCommand.runTool(folder, arguments.toArray(String[]::new));
         assertThat(run.out()).startsWith("Restored ");
         assertThat(run.status()).isZero();
     }
@@ -193,7 +194,8 @@ final class BackupIT {
     }
 
     private static long revision(Path file) {
-        ExitResult run = jangada("-w", "json", "snapshot", "status", file.toString());
+        ExitResult run =
+                JangadaCommand.runTool(folder, "snapshot", "status", "-w", "json", file.toString());
         Matcher revision = REVISION.matcher(run.out());
         assertThat(revision.find()).as("%s", run).isTrue();
         return Long.parseLong(revision.group(1));

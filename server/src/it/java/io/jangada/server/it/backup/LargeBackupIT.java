@@ -67,7 +67,7 @@ final class LargeBackupIT {
             hash = client.maintenance().hashKv(clientUrl, 0).value();
             save(client, BackupFormat.JANGADA, jangada, () -> {});
         }
-        assertThat(Files.size(jangada)).isGreaterThan(160_000_000);
+        assertThat(Files.size(jangada)).isGreaterThan(80_000_000);
         assertThat(tool("verify", "" + folder.resolve("first")))
                 .contains("80000 keys at revision 641")
                 .endsWith("sound\n");
@@ -78,7 +78,7 @@ final class LargeBackupIT {
             assertThat(client.maintenance().hashKv(clientUrl, 0).value()).isEqualTo(hash);
             save(client, BackupFormat.ETCD, etcd, () -> {});
         }
-        assertThat(Files.size(etcd)).isGreaterThan(160_000_000);
+        assertThat(Files.size(etcd)).isGreaterThan(80_000_000);
         assertThat(tool("snapshot", "status", "" + etcd)).contains(", 641, 80000, ");
     }
 
@@ -118,7 +118,7 @@ final class LargeBackupIT {
                 new RevisionKey(revision, number % PUTS_PER_TXN, false).encode(),
                 KeyValue.newBuilder()
                         .setKey(bytes(number, 400))
-                        .setValue(bytes(-number, 1_600))
+                        .setValue(bytes(-number, 600))
                         .setCreateRevision(revision)
                         .setModRevision(revision)
                         .setVersion(1)

@@ -93,7 +93,7 @@ final class CurlIT {
                         "--initial-advertise-peer-urls=" + peer,
                         "--initial-cluster=default=" + peer);
         try (TestProcess _ = TestProcess.start(folder.resolve("etcd.log"), etcd)) {
-            Await.until("etcd serves", () -> curl(client + "/health").out().contains("true"));
+            Await.sparingly("etcd serves", () -> curl(client + "/health").out().contains("true"));
             assertSameResponses(client);
             assertSameWatchEvents(client);
         }

@@ -127,7 +127,7 @@ final class EtcdIdsIT {
 
     private ClusterIds ids(int client, int count, List<TestProcess> members) {
         ClusterIds[] found = {new ClusterIds("", new TreeMap<>())};
-        Await.until(
+        Await.sparingly(
                 "all members have published their names",
                 () -> {
                     assertThat(members).allMatch(TestProcess::isAlive);

@@ -192,7 +192,7 @@ final class EtcdctlOperatorIT {
      */
     private String retryUntilSuccess(String... arguments) {
         ExitResult[] last = new ExitResult[1];
-        Await.until(
+        Await.sparingly(
                 String.join(" ", arguments),
                 () -> {
                     last[0] = etcdctl.run(arguments);

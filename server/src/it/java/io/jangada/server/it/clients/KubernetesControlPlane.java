@@ -75,7 +75,7 @@ public final class KubernetesControlPlane implements AutoCloseable {
                 "--service-account-key-file=" + certificates.file("db.crt"),
                 "--service-account-signing-key-file=" + certificates.file("db.key"),
                 "--service-cluster-ip-range=10.0.0.0/24");
-        assertThat(Await.within(START_TIMEOUT, this::isReady))
+        assertThat(Await.within(START_TIMEOUT, Await.spaced(this::isReady)))
                 .as(() -> "Kubernetes is ready; it printed last:\n" + programs.getFirst().logTail())
                 .isTrue();
     }
@@ -97,7 +97,8 @@ public final class KubernetesControlPlane implements AutoCloseable {
     }
 
     private void run(String... command) {
-        List<String> all = new ArrayList<>(List.of("sh", "-c", SCRIPT, "sh"));
+        // These programs allocate much while they start, so let them collect garbage less often.
+        List<String> all = new ArrayList<>(List.of("env", "GOGC=300", "sh", "-c", SCRIPT, "sh"));
         all.addAll(List.of(command));
         programs.add(TestProcess.start(folder.resolve(command[0] + ".log"), all));
     }

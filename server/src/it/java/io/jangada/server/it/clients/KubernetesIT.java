@@ -88,7 +88,7 @@ final class KubernetesIT {
     }
 
     private static void awaitPods(int count) {
-        Await.until(
+        Await.sparingly(
                 count + " pods",
                 () ->
                         kubernetes.kubectlOk("get", "pods", "--output=name").lines().count()
@@ -125,7 +125,7 @@ final class KubernetesIT {
             kubernetes.kubectlOk("apply", "--filename=" + objects);
             List<String> all = IntStream.range(0, 150).mapToObj(i -> "configmap/c" + i).toList();
             assertThat(listConfigMaps("--chunk-size=40")).containsExactlyInAnyOrderElementsOf(all);
-            Await.until("all seen", () -> watching.log().lines().distinct().count() == 150);
+            Await.sparingly("all seen", () -> watching.log().lines().distinct().count() == 150);
             CLUSTER.awaitServing(leader);
         }
         kubernetes.kubectlOk("delete", "namespace", "many", "--timeout=60s");
@@ -162,6 +162,7 @@ final class KubernetesIT {
         assertThat(token.find()).as(first).isTrue();
         String next = "--raw=/api/v1/namespaces?limit=1&continue=" + token.group(1);
         assertThat(kubernetes.kubectlOk("get", next)).contains("\"kind\":\"NamespaceList\"");
-        Await.until("it expires", () -> kubernetes.kubectl("get", next).out().contains("Expired"));
+        Await.sparingly(
+                "it expires", () -> kubernetes.kubectl("get", next).out().contains("Expired"));
     }
 }

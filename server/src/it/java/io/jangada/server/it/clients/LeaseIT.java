@@ -58,7 +58,7 @@ final class LeaseIT {
                 int leader = CLUSTER.awaitLeader();
                 CLUSTER.kill(leader);
                 long killed = System.nanoTime();
-                Await.until(
+                Await.sparingly(
                         "longer than the lease",
                         () -> {
                             assertThat(isKeyPresent())
@@ -73,7 +73,7 @@ final class LeaseIT {
             }
             stoppedNanos = System.nanoTime();
         }
-        Await.until("the key goes with its lease", () -> !isKeyPresent());
+        Await.sparingly("the key goes with its lease", () -> !isKeyPresent());
         Duration lived = Duration.ofNanos(System.nanoTime() - stoppedNanos);
         System.out.println("gone " + lived.toMillis() + " ms after its client");
         // The last renewal was at most a third of the TTL before the client stopped.

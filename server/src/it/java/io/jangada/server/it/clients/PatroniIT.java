@@ -57,7 +57,8 @@ final class PatroniIT {
                     PostgresNode two = node("two", programs)) {
                 one.start();
                 two.start();
-                Await.until("a primary", () -> one.hasRole("primary") || two.hasRole("primary"));
+                Await.sparingly(
+                        "a primary", () -> one.hasRole("primary") || two.hasRole("primary"));
                 boolean first = one.hasRole("primary");
                 failOver(first ? one : two, first ? two : one);
             }
@@ -86,7 +87,8 @@ final class PatroniIT {
         replica.awaitRole("replica", Await.TIMEOUT);
         assertPrints("", primary, "create table kept (number int); insert into kept values (1)");
         // PostgreSQL replicates asynchronously.
-        Await.until("the row at the replica", () -> replica.sql("table kept").out().equals("1\n"));
+        Await.sparingly(
+                "the row at the replica", () -> replica.sql("table kept").out().equals("1\n"));
 
         int leader = CLUSTER.awaitLeader();
         primary.kill();
@@ -94,7 +96,7 @@ final class PatroniIT {
         CLUSTER.start(leader);
         replica.awaitRole("primary", TTL.plus(LEASE_SLACK));
         // Patroni reports the new role before PostgreSQL has finished the promotion.
-        Await.until(
+        Await.sparingly(
                 "the new primary accepts writes",
                 () -> replica.sql("select pg_is_in_recovery()").out().equals("f\n"));
         assertPrints("1\n", replica, "table kept");
@@ -103,7 +105,7 @@ final class PatroniIT {
 
         primary.start();
         primary.awaitRole("replica", Await.TIMEOUT);
-        Await.until("both rows", () -> primary.sql("table kept").out().equals("1\n2\n"));
+        Await.sparingly("both rows", () -> primary.sql("table kept").out().equals("1\n2\n"));
         assertThat(primary.sql("insert into kept values (3)").out()).contains("read-only");
     }
 

@@ -102,7 +102,7 @@ final class PostgresNode implements AutoCloseable {
     }
 
     void awaitRole(String role, Duration limit) {
-        assertThat(Await.within(limit, () -> hasRole(role)))
+        assertThat(Await.within(limit, Await.spaced(() -> hasRole(role))))
                 .as(() ->
                         "%s is %s within %s; it printed last:%n%s"
                                 .formatted(

@@ -105,7 +105,7 @@ final class SessionIT {
     void retriesGetTheFirstAnswerAfterALeaderKillAndASnapshot() {
         int leader = CLUSTER.awaitLeader();
         int[] survivors = EndToEndCluster.others(leader);
-        Await.until("cluster version 2", () -> metric(leader, "jangada_cluster_version") == 2);
+        Await.sparingly("cluster version 2", () -> metric(leader, "jangada_cluster_version") == 2);
         String session = at(leader, channel -> open(channel, 3600));
         var _ = at(leader, channel -> kv(attempt(channel, session, 1)).put(put("a", "old")));
         var _ =
@@ -140,7 +140,7 @@ final class SessionIT {
         assertThat(Answers.from(leader, session)).isEqualTo(first);
 
         String idle = at(leader, channel -> open(channel, 1));
-        Await.until(
+        Await.sparingly(
                 "the idle session expires",
                 () -> metric(leader, "jangada_sessions_expired_total") > 0);
         assertThat(

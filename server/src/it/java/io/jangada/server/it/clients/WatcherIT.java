@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +28,7 @@ final class WatcherIT {
     void watcherMissesNothingAcrossMemberKills() throws InterruptedException {
         CLUSTER.awaitLeader();
         List<KeyValue> received = new CopyOnWriteArrayList<>();
-        try (WriteLoad load = WriteLoad.start(CLUSTER, 2);
+        try (WriteLoad load = WriteLoad.start(CLUSTER.endpoints(), 2, Duration.ofMillis(10));
                 Watcher watcher =
                         CLUSTER.client().watch(Watch.of(Range.prefix(load.prefix())).from(1))) {
             Thread listener = Thread.startVirtualThread(() -> listen(watcher, received));

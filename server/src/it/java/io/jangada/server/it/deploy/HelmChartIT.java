@@ -53,7 +53,7 @@ final class HelmChartIT {
     /** The API server's own store. */
     @RegisterExtension
     static final EndToEndCluster STORE =
-            EndToEndCluster.secure(
+            EndToEndCluster.secureSingle(
                     CERTIFICATES.secureFlags("db"),
                     Client.builder()
                             .caCertificates(CERTIFICATES.file("ca.crt"))

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 @Tag("long")
 final class ModulePathIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
     private static final String DESCRIPTOR =
             """
@@ -68,7 +69,7 @@ final class ModulePathIT {
             }
             """;
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withShortTimeouts();
+    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.single();
 
     @TempDir(factory = DiskTempDirFactory.class)
     private static Path folder;
@@ -81,7 +82,8 @@ final class ModulePathIT {
         String annotations =
                 Nullable.class.getProtectionDomain().getCodeSource().getLocation().getPath();
         Path classes = folder.resolve("app");
-        List<String> javac = new ArrayList<>(List.of(tool("javac"), "-d", classes.toString()));
+        List<String> javac =
+                new ArrayList<>(List.of(tool("javac"), "-J" + C1_ONLY, "-d", classes.toString()));
         javac.addAll(List.of("-p", libraries + File.pathSeparator + annotations));
         javac.add(Files.writeString(folder.resolve("module-info.java"), DESCRIPTOR).toString());
         javac.add(Files.writeString(folder.resolve("Application.java"), APPLICATION).toString());
@@ -152,7 +154,7 @@ final class ModulePathIT {
     }
 
     private static ExitResult java(String mainClass, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(tool("java"), "-p", modulePath));
+        List<String> command = new ArrayList<>(List.of(tool("java"), C1_ONLY, "-p", modulePath));
         command.addAll(List.of("-m", mainClass));
         command.addAll(List.of(arguments));
         return TestProcess.run(folder, command);

@@ -251,7 +251,7 @@ final class CorruptStoreIT {
     }
 
     private void awaitOnDisk(int member) {
-        Await.until("the store is on disk", () -> metric(member, "jangada_store_on_disk") == 1);
+        Await.sparingly("the store is on disk", () -> metric(member, "jangada_store_on_disk") == 1);
     }
 
     private void stop(int member) {

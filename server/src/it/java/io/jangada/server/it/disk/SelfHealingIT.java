@@ -199,6 +199,7 @@ final class SelfHealingIT {
             String filler = "after " + markers.size() + "/" + batch;
             client.put("filler", "x".repeat(8192) + filler);
             for (int member : ALL) {
+                cluster.awaitServing(member); // A search that comes too early reads every segment.
                 Await.until(filler, () -> LogFiles.find(cluster.data(member), filler).isPresent());
             }
         }
@@ -232,7 +233,8 @@ final class SelfHealingIT {
             IntStream.of(victims).forEach(this::launch);
         }
         for (int member : victims) {
-            Await.until("m" + member + " rebuilds", () -> countRebuilds(member) > rebuilds[member]);
+            Await.sparingly(
+                    "m" + member + " rebuilds", () -> countRebuilds(member) > rebuilds[member]);
         }
         for (int member : victims) {
             cluster.awaitServing(member);

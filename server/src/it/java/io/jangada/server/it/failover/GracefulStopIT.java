@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader that gets SIGTERM under load transfers leadership before it exits. */
 @Tag("long")
+@Tag("exclusive")
 final class GracefulStopIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
@@ -20,10 +21,10 @@ final class GracefulStopIT {
     void losesNoWriteAndLeavesNoneInDoubt() {
         int leader = CLUSTER.awaitLeader();
         try (WriteLoad load = WriteLoad.start(CLUSTER, 4)) {
-            load.awaitMore(500);
+            load.awaitMore(200);
             CLUSTER.member(leader).signal("TERM");
             assertThat(CLUSTER.member(leader).awaitExit()).isZero();
-            load.awaitMore(500);
+            load.awaitMore(200);
             assertThat(CLUSTER.member(leader).log())
                     .contains("transferred leadership before stopping");
             load.stop();

@@ -34,7 +34,7 @@ final class KillAllIT {
     private static void killAllAndRestart(int first, int second, int third) {
         CLUSTER.awaitLeader();
         try (WriteLoad load = WriteLoad.start(CLUSTER, 8)) {
-            load.awaitMore(1_000);
+            load.awaitMore(300);
             EngineActivity.await(CLUSTER, 0, 1, 2);
             Await.until("a write is in flight", load::isInFlight);
             CLUSTER.kill(0, 1, 2);

@@ -9,10 +9,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kills the leader under load, with the election timeouts of the Raft paper. */
 @Tag("long")
+@Tag("exclusive")
 final class KillTheLeaderIT {
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
-            EndToEndCluster.withShortTimeouts(EngineActivity.RARE_FLAGS);
+            EndToEndCluster.withPaperTimeouts(EngineActivity.RARE_FLAGS);
 
     @Test
     void everyAcknowledgedWriteSurvivesItsLeader() {

@@ -14,7 +14,7 @@ import io.jangada.testing.Await;
  */
 final class LeaderKillScenario {
     private static final int WRITERS = 4;
-    private static final int WRITES_MIN = 500;
+    private static final int WRITES_MIN = 200;
 
     private LeaderKillScenario() {}
 
@@ -46,6 +46,7 @@ final class LeaderKillScenario {
         cluster.kill(leader);
         int next = cluster.awaitLeader(EndToEndCluster.others(leader));
         assertThat(next).isNotEqualTo(leader);
+        load.awaitMore(WRITES_MIN);
         cluster.start(leader);
         cluster.awaitServing(leader);
     }

@@ -54,7 +54,7 @@ final class LargeRequestIT {
     void largeWritesThroughAFollowerSurviveRestartsAndReachALaggingMember() throws Exception {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
-            Await.until("cluster version 2", () -> metric(i, "jangada_cluster_version") == 2);
+            Await.sparingly("cluster version 2", () -> metric(i, "jangada_cluster_version") == 2);
         }
         CLUSTER.kill(DEFAULT_LIMIT);
         int leader = CLUSTER.awaitLeader(0, 1);
@@ -75,7 +75,8 @@ final class LargeRequestIT {
                 .as("the term")
                 .isEqualTo(term);
         for (int member : List.of(leader, follower)) {
-            Await.until("a compacted log", () -> metric(member, "jangada_log_first_index") > 32);
+            Await.sparingly(
+                    "a compacted log", () -> metric(member, "jangada_log_first_index") > 32);
         }
 
         startWithDefaultLimit();

@@ -67,7 +67,7 @@ final class LargeResponseIT {
                         .usePlaintext()
                         .maxInboundMessageSize(Integer.MAX_VALUE)
                         .build();
-        Await.until(
+        Await.sparingly(
                 "the store is on disk",
                 () -> MetricsScraper.read(CLUSTER.endpoint(0), "jangada_store_on_disk") == 1);
         for (int i = 0; i < KEYS; i++) {

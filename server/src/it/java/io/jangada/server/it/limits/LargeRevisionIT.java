@@ -44,7 +44,7 @@ final class LargeRevisionIT {
 
     @Test
     void arrivesWholeOrInFragmentsWhileAnotherClientStalls() throws Exception {
-        Await.until(
+        Await.sparingly(
                 "the store is on disk",
                 () -> MetricsScraper.read(CLUSTER.endpoint(0), "jangada_store_on_disk") == 1);
         for (int i = 0; i < KEYS; i++) {

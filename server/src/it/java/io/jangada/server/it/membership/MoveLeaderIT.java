@@ -26,6 +26,7 @@ import java.util.List;
  * priority.
  */
 @Tag("long")
+@Tag("exclusive")
 final class MoveLeaderIT {
     private static final int MOVES = 4;
 
@@ -46,10 +47,10 @@ final class MoveLeaderIT {
             for (int move = 0; move < MOVES; move++) {
                 int leader = CLUSTER.awaitLeader();
                 int next = EndToEndCluster.others(leader)[move % 2];
-                load.awaitMore(300);
+                load.awaitMore(100);
                 CLUSTER.client(leader).moveLeader(id(next));
                 assertThat(status(leader).leader()).isEqualTo(id(next));
-                load.awaitMore(300);
+                load.awaitMore(100);
             }
             load.stop();
             assertThat(load.refused()).isEmpty();

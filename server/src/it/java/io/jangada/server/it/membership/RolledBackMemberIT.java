@@ -99,14 +99,11 @@ final class RolledBackMemberIT {
     private static ExitResult readmit(String id) {
         CLUSTER.awaitServing(0);
         CLUSTER.awaitServing(2);
-        return TestProcess.run(
-                CLUSTER.directory(),
-                List.of(
-                        JangadaCommand.launcher().toString(),
-                        "--endpoints=" + CLUSTER.endpoint(0) + "," + CLUSTER.endpoint(2),
-                        "--command-timeout=1m",
-                        "member",
-                        "readmit",
-                        id));
+        return JangadaCommand.runClient(
+                "--endpoints=" + CLUSTER.endpoint(0) + "," + CLUSTER.endpoint(2),
+                "--command-timeout=1m",
+                "member",
+                "readmit",
+                id);
     }
 }

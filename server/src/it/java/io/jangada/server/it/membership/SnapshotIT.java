@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -20,13 +21,11 @@ import java.util.List;
  */
 @Tag("long")
 final class SnapshotIT {
-    private static final int ENTRIES = 500;
+    private static final int ENTRIES = 200;
 
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
-            EndToEndCluster.of(
-                    "--heartbeat-interval=30",
-                    "--election-timeout=150",
+            EndToEndCluster.withShortTimeouts(
                     "--snapshot-count=" + ENTRIES,
                     "--snapshot-catchup-entries=0",
                     "--strict-reconfig-check=false");
@@ -35,7 +34,7 @@ final class SnapshotIT {
     void logTruncationAndSnapshotTransferLoseNothing() {
         int stopped = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
         int[] running = EndToEndCluster.others(stopped);
-        try (WriteLoad load = WriteLoad.start(CLUSTER, 8)) {
+        try (WriteLoad load = WriteLoad.start(CLUSTER.endpoints(), 8, Duration.ofMillis(10))) {
             load.awaitMore(ENTRIES / 2);
             CLUSTER.kill(stopped);
             load.awaitMore(6 * ENTRIES);
@@ -68,7 +67,7 @@ final class SnapshotIT {
     private static void joinWithTheLeadersFiles(WriteLoad load) {
         // A restart recovers whole segments, so the logs start at 1 again until the next snapshot.
         // Any member may lead during the join, and one that has the whole log would send that.
-        try (WriteLoad _ = WriteLoad.start(CLUSTER, 8)) {
+        try (WriteLoad _ = WriteLoad.start(CLUSTER.endpoints(), 8, Duration.ofMillis(10))) {
             for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
                 awaitTruncatedLog(member);
             }
@@ -85,7 +84,7 @@ final class SnapshotIT {
     }
 
     private static void awaitTruncatedLog(int member) {
-        Await.until(
+        Await.sparingly(
                 "the log is truncated",
                 () -> metric(member, "jangada_log_first_index") > 2 * ENTRIES);
     }

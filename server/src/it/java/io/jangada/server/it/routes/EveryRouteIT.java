@@ -13,6 +13,7 @@ import java.util.List;
  * No load on any route stops a member with the smallest budget, starves a client or leaks memory.
  */
 @Tag("long")
+@Tag("exclusive")
 final class EveryRouteIT {
     @TempDir(factory = DiskTempDirFactory.class)
     private Path folder;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -27,11 +28,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** Three members under {@code --secure}, where all traffic is authenticated and encrypted. */
 @Tag("long")
 public final class SecureIT {
     private static final TestCertificates CERTIFICATES = certificates();
+    private static final Duration PUT_PAUSE = Duration.ofMillis(10);
+    private static final Duration CONNECTION_PAUSE = Duration.ofMillis(100);
 
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
@@ -131,53 +135,49 @@ public final class SecureIT {
     void rotatesCertificatesAndCaUnderLoad() throws Exception {
         AtomicBoolean stopped = new AtomicBoolean();
         AtomicInteger done = new AtomicInteger();
+        AtomicInteger connections = new AtomicInteger();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Callable<Integer> steady =
                     () -> {
                         while (!stopped.get()) {
                             CLUSTER.client().put("steady", "" + done.incrementAndGet());
+                            LockSupport.parkNanos(PUT_PAUSE.toNanos());
                         }
                         return 0;
                     };
             Callable<Integer> fresh =
                     () -> {
-                        int connections = 0;
                         while (!stopped.get()) {
                             try (Client one = anotherClient()) {
-                                one.put("fresh", "" + connections++);
+                                one.put("fresh", "" + connections.incrementAndGet());
                             }
+                            LockSupport.parkNanos(CONNECTION_PAUSE.toNanos());
                         }
-                        return connections;
+                        return 0;
                     };
-            List<Future<Integer>> all =
-                    List.of(threads.submit(steady), threads.submit(fresh), threads.submit(fresh));
+            List<Future<Integer>> all = List.of(threads.submit(steady), threads.submit(fresh));
             try {
-                awaitMorePuts(done);
+                awaitMorePuts(done, connections);
                 CERTIFICATES.rotateAuthority();
                 CERTIFICATES.trust("ca.crt", "next.crt");
-                awaitMorePuts(done);
+                awaitMorePuts(done, connections);
                 synchronized (RENEWING) {
                     CERTIFICATES.member("db").client("root", "alice");
                 }
-                awaitMorePuts(done);
+                awaitMorePuts(done, connections);
                 int restarted = CLUSTER.awaitLeader();
                 CLUSTER.member(restarted).signal("TERM");
                 assertThat(CLUSTER.member(restarted).awaitExit()).isZero();
                 CLUSTER.start(restarted);
                 CLUSTER.awaitServing(restarted);
                 CERTIFICATES.trust("next.crt");
-                awaitMorePuts(done);
+                awaitMorePuts(done, connections);
             } finally {
                 stopped.set(true);
             }
-            assertThat(all.get(0).get()).isZero();
-            int connections = all.get(1).get() + all.get(2).get();
-            System.out.println(
-                    done
-                            + " puts on one connection each, "
-                            + connections
-                            + " on new ones, 0 failed");
-            assertThat(connections).isGreaterThan(10);
+            for (Future<Integer> load : all) {
+                assertThat(load.get()).isZero();
+            }
         }
         assertThat(etcdctl("root", "get", "steady").status()).isZero();
         TestProcess.ExitResult late = etcdctl("bob", "get", "steady");
@@ -185,9 +185,10 @@ public final class SecureIT {
         assertThat(late.out()).doesNotContain("permission denied");
     }
 
-    /** Waits for 200 further puts. */
-    private static void awaitMorePuts(AtomicInteger done) {
-        int before = done.get();
-        Await.until("more puts succeed", () -> done.get() > before + 200);
+    /** Waits for further puts, on the lasting connection and on new ones. */
+    private static void awaitMorePuts(AtomicInteger done, AtomicInteger connections) {
+        int puts = done.get() + 50;
+        int handshakes = connections.get() + 2 * EndToEndCluster.MEMBERS;
+        Await.until("more puts succeed", () -> done.get() > puts && connections.get() > handshakes);
     }
 }

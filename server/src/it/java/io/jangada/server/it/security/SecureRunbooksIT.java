@@ -43,9 +43,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Follows the runbooks of docs/operations.md and docs/security.md with the launcher's commands on a
- * cluster under {@code --secure}. Each member has a loopback address and a certificate of its own.
- * The runbooks share one cluster, because starting members takes most of the time.
+ * Follows the runbooks of docs/operations.md and docs/security.md with their commands on a cluster
+ * under {@code --secure}. Each member has a loopback address and a certificate of its own. The
+ * runbooks share one cluster, because starting members takes most of the time.
  */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -90,7 +90,7 @@ final class SecureRunbooksIT {
                 server.start();
                 server.awaitData();
             }
-            Await.until(
+            Await.sparingly(
                     "the cluster version rises",
                     () ->
                             a.call(client -> client.versionedStatus(a.clientUrl())).clusterVersion()
@@ -195,7 +195,7 @@ final class SecureRunbooksIT {
         }
         assertThat(a.control("member", "list", "-w", "table"))
                 .contains(a.peerUrl(), b.peerUrl(), c.peerUrl());
-        Await.until(
+        Await.sparingly(
                 "all members advertise https",
                 () -> !a.control("member", "list").contains("http:"));
         assertThat(a.control("endpoint", "status", "--cluster", "-w", "table"))
@@ -426,6 +426,13 @@ final class SecureRunbooksIT {
     }
 
     private TestProcess.ExitResult run(String... arguments) {
+        if (arguments[0].startsWith("--endpoints=")) {
+            return JangadaCommand.runClient(arguments);
+        }
+        if (Stream.of(arguments).noneMatch(word -> word.startsWith("--endpoints="))) {
+            return JangadaCommand.runTool(folder, arguments);
+        }
+        // Only the launcher drops the connection flags of an offline command.
         List<String> command = new ArrayList<>(List.of(JangadaCommand.launcher().toString()));
         command.addAll(List.of(arguments));
         return TestProcess.run(folder, command);
@@ -550,7 +557,7 @@ final class SecureRunbooksIT {
         }
 
         private void await(Function<Client, Object> request) {
-            Await.until(
+            Await.sparingly(
                     name + " answers",
                     () -> {
                         assertThat(program().isAlive()).as("%s is running", name).isTrue();
@@ -572,7 +579,7 @@ final class SecureRunbooksIT {
         String controlWhenHealthy(String... arguments) {
             Pattern passing = Pattern.compile("unhealthy cluster|not enough started|in sync with");
             TestProcess.ExitResult[] last = new TestProcess.ExitResult[1];
-            Await.until(
+            Await.sparingly(
                     String.join(" ", arguments),
                     () -> {
                         last[0] = run(withCertificate(clientUrl(), arguments));

@@ -4,9 +4,12 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /**
  * Creates temporary directories under {@code target}. The system's temporary directory may be in
@@ -22,5 +25,11 @@ public final class DiskTempDirFactory implements TempDirFactory {
     public static Path create() throws IOException {
         Path parent = Files.createDirectories(Path.of("target", "it").toAbsolutePath());
         return Files.createTempDirectory(parent, "run");
+    }
+
+    static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        }
     }
 }

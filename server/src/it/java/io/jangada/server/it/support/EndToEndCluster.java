@@ -15,13 +15,10 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -30,9 +27,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A JUnit extension that runs three members as processes, by default on loopback, for the tests of
- * one class. When a test fails, it prints the end of each member's log. Members are numbered from
- * 0.
+ * A JUnit extension that runs three members, or a single one, as processes, by default on loopback,
+ * for the tests of one class. When a test fails, it prints the end of each member's log. Members
+ * are numbered from 0.
  */
 public final class EndToEndCluster
         implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
@@ -46,17 +43,19 @@ public final class EndToEndCluster
     private final List<Integer> clientPorts = FreePorts.free(MEMBERS);
     private final List<Integer> peerPorts = FreePorts.free(MEMBERS);
     private List<Integer> advertisedPeerPorts = peerPorts;
-    private final TestProcess[] members = new TestProcess[MEMBERS];
+    private final TestProcess[] members;
     private final Client client;
     private final Client probe;
     private Path directory = Path.of("");
     private List<String> jvmOptions = List.of();
 
     private EndToEndCluster(
+            int size,
             MemberEnvironment environment,
             String scheme,
             List<String> flags,
             Client.Builder clients) {
+        members = new TestProcess[size];
         this.environment = environment;
         this.scheme = scheme;
         this.flags = flags;
@@ -69,6 +68,17 @@ public final class EndToEndCluster
         return in(new MemberEnvironment.Loopback(), flags);
     }
 
+    /** Returns a cluster of one member, for a test that is not about replication. */
+    public static EndToEndCluster single(String... flags) {
+        return new EndToEndCluster(
+                1, new MemberEnvironment.Loopback(), "http://", List.of(flags), Client.builder());
+    }
+
+    /** As {@link #secure}, with one member. */
+    public static EndToEndCluster secureSingle(List<String> flags, Client.Builder clients) {
+        return new EndToEndCluster(1, new MemberEnvironment.Loopback(), "https://", flags, clients);
+    }
+
     /** Returns a cluster whose members have this maximum heap, such as {@code 768m}. */
     public static EndToEndCluster withHeap(String heap, String... flags) {
         EndToEndCluster cluster = of(flags);
@@ -78,7 +88,8 @@ public final class EndToEndCluster
 
     /** Returns a cluster that runs in the given environment. */
     public static EndToEndCluster in(MemberEnvironment environment, String... flags) {
-        return new EndToEndCluster(environment, "http://", List.of(flags), Client.builder());
+        return new EndToEndCluster(
+                MEMBERS, environment, "http://", List.of(flags), Client.builder());
     }
 
     /**
@@ -86,7 +97,8 @@ public final class EndToEndCluster
      * accepts.
      */
     public static EndToEndCluster secure(List<String> flags, Client.Builder clients) {
-        return new EndToEndCluster(new MemberEnvironment.Loopback(), "https://", flags, clients);
+        return new EndToEndCluster(
+                MEMBERS, new MemberEnvironment.Loopback(), "https://", flags, clients);
     }
 
     /**
@@ -95,12 +107,31 @@ public final class EndToEndCluster
     public static EndToEndCluster withUser(
             MemberEnvironment environment, String user, String password, String... flags) {
         return new EndToEndCluster(
-                environment, "http://", List.of(flags), Client.builder().user(user, password));
+                MEMBERS,
+                environment,
+                "http://",
+                List.of(flags),
+                Client.builder().user(user, password));
     }
 
-    /** Returns a cluster with the short election timeouts of the Raft paper. */
+    /**
+     * Returns a cluster that elects in half the default time, which a busy machine still allows.
+     */
     public static EndToEndCluster withShortTimeouts(String... flags) {
-        Stream<String> timeouts = Stream.of("--heartbeat-interval=30", "--election-timeout=150");
+        return withTimeouts(50, 500, flags);
+    }
+
+    /** Returns a cluster with the timeouts of the Raft paper, which need idle cores. */
+    public static EndToEndCluster withPaperTimeouts(String... flags) {
+        return withTimeouts(30, 150, flags);
+    }
+
+    private static EndToEndCluster withTimeouts(
+            int heartbeatMillis, int electionMillis, String... flags) {
+        Stream<String> timeouts =
+                Stream.of(
+                        "--heartbeat-interval=" + heartbeatMillis,
+                        "--election-timeout=" + electionMillis);
         return of(Stream.concat(timeouts, Stream.of(flags)).toArray(String[]::new));
     }
 
@@ -123,9 +154,9 @@ public final class EndToEndCluster
     public void startAll(List<String> server, IntConsumer prepare) throws IOException {
         directory = DiskTempDirFactory.create();
         environment.open(directory);
-        IntStream.range(0, MEMBERS).forEach(prepare);
-        IntStream.range(0, MEMBERS).forEach(i -> start(i, command(i, data(i), server)));
-        IntStream.range(0, MEMBERS).forEach(this::awaitServing);
+        IntStream.range(0, members.length).forEach(prepare);
+        IntStream.range(0, members.length).forEach(i -> start(i, command(i, data(i), server)));
+        IntStream.range(0, members.length).forEach(this::awaitServing);
     }
 
     @Override
@@ -152,9 +183,7 @@ public final class EndToEndCluster
         if (directory.toString().isEmpty()) {
             return; // It never started, and the empty path is the working directory.
         }
-        try (Stream<Path> files = Files.walk(directory)) {
-            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-        }
+        DiskTempDirFactory.delete(directory);
     }
 
     /**
@@ -174,7 +203,7 @@ public final class EndToEndCluster
     }
 
     public List<String> endpoints() {
-        return IntStream.range(0, MEMBERS)
+        return IntStream.range(0, members.length)
                 .mapToObj(i -> environment.host(i) + ":" + clientPorts.get(i))
                 .toList();
     }
@@ -239,7 +268,7 @@ public final class EndToEndCluster
     }
 
     public String initialCluster() {
-        return IntStream.range(0, MEMBERS)
+        return IntStream.range(0, members.length)
                 .mapToObj(i -> name(i) + "=" + peer(i))
                 .collect(Collectors.joining(","));
     }
@@ -304,7 +333,7 @@ public final class EndToEndCluster
      */
     public int awaitLeader(int... among) {
         int[] found = {-1};
-        Await.until(
+        Await.sparingly(
                 "a leader",
                 () -> {
                     found[0] = leader(among);

@@ -3,6 +3,7 @@ package io.jangada.server.it.support;
 import io.jangada.testing.Await;
 
 /** Makes sure that a fault meets a storage engine that flushes, and a log that is compacted. */
+@SuppressWarnings("MutablePublicArray") // The flags are passed as varargs.
 public final class EngineActivity {
     /** Flags for a flush, a checkpoint and a log compaction every few writes. */
     public static final String[] FLAGS = {"--snapshot-count=25", "--snapshot-catchup-entries=10"};
@@ -21,7 +22,7 @@ public final class EngineActivity {
             String endpoint = cluster.endpoint(member);
             long durable = MetricsScraper.read(endpoint, "jangada_store_durable_index");
             long first = MetricsScraper.read(endpoint, "jangada_log_first_index");
-            Await.until(
+            Await.sparingly(
                     EndToEndCluster.name(member) + " flushes its engine and compacts its log",
                     () ->
                             MetricsScraper.read(endpoint, "jangada_store_durable_index") > durable

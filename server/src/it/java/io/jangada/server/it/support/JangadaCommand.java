@@ -1,8 +1,15 @@
 package io.jangada.server.it.support;
 
+import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.cli.text.CommandConsole;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The commands that start the packaged program, and its exit statuses. */
 public final class JangadaCommand {
@@ -26,6 +33,22 @@ public final class JangadaCommand {
         return main(classPath(), options, "server");
     }
 
+    /**
+     * Runs an offline command, such as {@code verify}, to its end. Its log goes into the folder.
+     */
+    public static TestProcess.ExitResult runTool(Path folder, String... arguments) {
+        return TestProcess.run(folder, tool(MemberAotCache.flags(), arguments));
+    }
+
+    /** Runs a client command in this JVM, which saves the start of another one. */
+    public static TestProcess.ExitResult runClient(String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        CommandConsole console =
+                new CommandConsole(new ByteArrayInputStream(new byte[0]), out, out);
+        int status = CommandRunner.run(List.of(arguments), Map.of(), console);
+        return new TestProcess.ExitResult(out.toString(StandardCharsets.UTF_8), status);
+    }
+
     /** Returns an offline command, such as {@code verify}, with these JVM options. */
     public static List<String> tool(List<String> options, String... arguments) {
         return main(classPath(), options, arguments);
@@ -37,6 +60,12 @@ public final class JangadaCommand {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.add("-XX:CompileThresholdScaling=5"); // most startup code runs only once
+        // The JVM is slow to compile the methods whose profiles are in an AOT cache.
+        command.addAll(
+                List.of(
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-AOTRecordTraining",
+                        "-XX:-AOTReplayTraining"));
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.add(EngineLibrary.OPTION);

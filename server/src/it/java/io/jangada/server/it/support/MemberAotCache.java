@@ -1,53 +1,112 @@
 package io.jangada.server.it.support;
 
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
+import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
- * The JVM's ahead-of-time class cache for members, created by one training run. It halves the work
- * of a start, and the tests start hundreds of members.
+ * The JVM's ahead-of-time class cache for members and tools, created once for each build. Loading
+ * classes is most of the work of a start, and the tests start hundreds of members.
  */
 final class MemberAotCache {
-    private static final Path CACHE = Path.of("target", "members.aot").toAbsolutePath();
-
-    /** The cache is created again for each test JVM, because the build may have changed. */
-    private static final List<String> FLAGS = train();
+    private static final Path TARGET = Path.of("target").toAbsolutePath();
+    private static final Path FOLDER = TARGET.resolve("members-aot");
+    private static final int SNAPSHOT_ENTRIES = 10;
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(5);
 
     private MemberAotCache() {}
 
-    /** Returns the JVM flags that use the cache, or none if the training run produced no cache. */
+    /** Returns the JVM flags that use the cache. */
     static List<String> flags() {
-        return FLAGS;
+        Path cache =
+                SharedArtifact.buildOnce(FOLDER.resolve(buildId() + ".aot"), MemberAotCache::train);
+        return List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off", "-Xlog:cds*=off");
     }
 
-    private static List<String> train() {
-        try {
-            Files.deleteIfExists(CACHE);
-            Path folder = Files.createTempDirectory(Path.of("target"), "training");
-            String url = "http://127.0.0.1:" + FreePorts.free(1).getFirst();
-            List<String> command =
-                    new ArrayList<>(JangadaCommand.server(List.of("-XX:AOTCacheOutput=" + CACHE)));
-            command.addAll(List.of("--data-dir", folder.resolve("data").toString()));
-            command.addAll(List.of("--listen-client-urls", url, "--advertise-client-urls", url));
-            command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:0"));
-            command.addAll(List.of("--initial-advertise-peer-urls", "http://127.0.0.1:1"));
-            command.addAll(List.of("--initial-cluster", "default=http://127.0.0.1:1"));
-            try (TestProcess member = TestProcess.start(folder.resolve("log"), command)) {
-                member.awaitLine("ready to serve");
-                member.closeInput();
-                member.awaitExit();
+    /** The JVM would run old classes from the cache after a jar has changed (JDK-8377932). */
+    private static String buildId() {
+        List<String> jars =
+                Stream.of(TARGET, TARGET.resolve("lib"))
+                        .flatMap(folder -> files(folder, ".jar"))
+                        .map(jar -> jar + " " + jar.length() + " " + jar.lastModified())
+                        .sorted()
+                        .toList();
+        return Runtime.version() + "-" + Integer.toHexString(jars.hashCode());
+    }
+
+    private static Stream<File> files(Path folder, String suffix) {
+        return Stream.of(
+                Objects.requireNonNull(
+                        folder.toFile().listFiles((_, name) -> name.endsWith(suffix))));
+    }
+
+    /** Records a member that has a peer, uses TLS, serves clients and takes snapshots. */
+    private static Path train(Path work) throws IOException {
+        files(FOLDER, ".aot").forEach(File::delete);
+        Path cache = work.resolve("cache");
+        TestCertificates certificates =
+                new TestCertificates(Files.createDirectory(work.resolve("certs"))).member("db");
+        List<String> peers =
+                FreePorts.free(2).stream().map(port -> "https://127.0.0.1:" + port).toList();
+        List<String> endpoints =
+                FreePorts.free(2).stream().map(port -> "127.0.0.1:" + port).toList();
+        BiFunction<Integer, List<String>, TestProcess> start =
+                (i, options) -> {
+                    List<String> command = new ArrayList<>(JangadaCommand.server(options));
+                    command.addAll(
+                            List.of(
+                                    "--name=m" + i,
+                                    "--data-dir=" + work.resolve("m" + i),
+                                    "--listen-client-urls=http://" + endpoints.get(i),
+                                    "--advertise-client-urls=http://" + endpoints.get(i),
+                                    "--listen-peer-urls=" + peers.get(i),
+                                    "--initial-advertise-peer-urls=" + peers.get(i),
+                                    "--initial-cluster=m0=" + peers.get(0) + ",m1=" + peers.get(1),
+                                    "--peer-trusted-ca-file=" + certificates.file("ca.crt"),
+                                    "--peer-cert-file=" + certificates.file("db.crt"),
+                                    "--peer-key-file=" + certificates.file("db.key"),
+                                    "--snapshot-count=" + SNAPSHOT_ENTRIES));
+                    return TestProcess.start(work.resolve("m" + i + ".log"), command);
+                };
+        try (TestProcess member = start.apply(0, List.of("-XX:AOTCacheOutput=" + cache));
+                TestProcess _ = start.apply(1, List.of())) {
+            member.awaitLine("ready to serve");
+            Await.sparingly(
+                    "the training requests succeed", () -> sendRequests(endpoints.getFirst()));
+            member.closeInput();
+            member.awaitExit(WRITE_TIMEOUT);
+            if (!Files.exists(cache)) {
+                throw new AssertionError("the training run created no cache:\n" + member.logTail());
             }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
         }
-        return Files.exists(CACHE)
-                ? List.of("-XX:AOTCache=" + CACHE, "-Xlog:aot*=off", "-Xlog:cds*=off")
-                : List.of();
+        return cache;
+    }
+
+    private static boolean sendRequests(String endpoint) {
+        try (Client client = Client.connect(endpoint)) {
+            for (int i = 0; i < SNAPSHOT_ENTRIES; i++) {
+                client.put("key", "value");
+            }
+            var _ = client.get("key");
+            client.delete("key");
+            var _ = client.grantLease(60);
+            var _ = client.status(endpoint);
+            return MetricsScraper.read(endpoint, "jangada_store_durable_index") > SNAPSHOT_ENTRIES;
+        } catch (CallException busy) {
+            return false;
+        }
     }
 }

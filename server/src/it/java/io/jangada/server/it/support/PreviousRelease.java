@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.Tools;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The server of an earlier release, built from this repository's history. Its jars are kept under
@@ -45,16 +41,7 @@ public enum PreviousRelease {
             return Path.of(checkout, "server", "target").toAbsolutePath();
         }
         Path cache = ROOT.resolve("target").resolve("release-" + commit);
-        if (!Files.isDirectory(cache)) {
-            Tools.require("git");
-            Tools.require("mvn");
-            try {
-                build(cache);
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            }
-        }
-        return cache;
+        return SharedArtifact.buildOnce(cache, this::build);
     }
 
     /** Returns the command that runs {@code jangada ARGUMENTS} of this release. */
@@ -65,36 +52,27 @@ public enum PreviousRelease {
         return JangadaCommand.main(classPath, List.of(), arguments);
     }
 
-    /**
-     * The cache appears in one rename, so an interrupted build is never taken for a finished one.
-     */
-    private void build(Path cache) throws IOException {
-        Path work =
-                Files.createTempDirectory(Files.createDirectories(cache.getParent()), "release");
-        try {
-            Path sources = Files.createDirectory(work.resolve("sources"));
-            String archive = work.resolve("sources.tar").toString();
-            run(
-                    work,
-                    "cannot read Jangada %s (commit %s) from this repository's history; fetch it with `git fetch --unshallow`, or name a built checkout with -D%s=DIR"
-                            .formatted(version, commit, PROPERTY + version),
-                    List.of("git", "-C", ROOT.toString(), "archive", "--output", archive, commit));
-            run(
-                    work,
-                    "cannot unpack " + archive,
-                    List.of("tar", "-xf", archive, "-C", sources.toString()));
-            run(work, "cannot build Jangada " + version, maven(sources));
+    private Path build(Path work) throws IOException {
+        Tools.require("git");
+        Tools.require("mvn");
+        Path sources = Files.createDirectory(work.resolve("sources"));
+        String archive = work.resolve("sources.tar").toString();
+        run(
+                work,
+                "cannot read Jangada %s (commit %s) from this repository's history; fetch it with `git fetch --unshallow`, or name a built checkout with -D%s=DIR"
+                        .formatted(version, commit, PROPERTY + version),
+                List.of("git", "-C", ROOT.toString(), "archive", "--output", archive, commit));
+        run(
+                work,
+                "cannot unpack " + archive,
+                List.of("tar", "-xf", archive, "-C", sources.toString()));
+        run(work, "cannot build Jangada " + version, maven(sources));
 
-            Path built = sources.resolve("server").resolve("target");
-            Path jars = Files.createDirectory(work.resolve("jars"));
-            Files.move(built.resolve(jar), jars.resolve(jar));
-            Files.move(built.resolve("lib"), jars.resolve("lib"));
-            Files.move(jars, cache);
-        } finally {
-            try (Stream<Path> files = Files.walk(work)) {
-                files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-            }
-        }
+        Path built = sources.resolve("server").resolve("target");
+        Path jars = Files.createDirectory(work.resolve("jars"));
+        Files.move(built.resolve(jar), jars.resolve(jar));
+        Files.move(built.resolve("lib"), jars.resolve("lib"));
+        return jars;
     }
 
     private static List<String> maven(Path sources) {

@@ -28,6 +28,7 @@ public final class TestProcess implements AutoCloseable {
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSxx");
 
     private static final int LINES_SHOWN = 60;
+    private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
     private final Process process;
     private final Path log;
@@ -48,6 +49,9 @@ public final class TestProcess implements AutoCloseable {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
         builder.environment().put("JANGADA_NO_BUILD", "1");
+        // The launcher's JVMs, and the demo's members, end before C2 would pay off.
+        builder.environment()
+                .put("JANGADA_JAVA_OPTS", C1_ONLY + " -Djangada.memberFlags=" + C1_ONLY);
         builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
         try {
             return new TestProcess(builder.start(), log);

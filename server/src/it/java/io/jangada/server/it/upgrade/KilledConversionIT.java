@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -27,8 +28,7 @@ final class KilledConversionIT {
     private static final int HOLDER = 2;
     private static final int VICTIM = 0;
 
-    private final EndToEndCluster cluster =
-            EndToEndCluster.of("--heartbeat-interval=50", "--election-timeout=500");
+    private final EndToEndCluster cluster = EndToEndCluster.withShortTimeouts();
 
     @Test
     void memberStartsFromItsLogAndConvertsAgain() throws Exception {
@@ -38,7 +38,7 @@ final class KilledConversionIT {
             cluster.startAll(held);
             Client client = cluster.client().withTimeout(Await.TIMEOUT);
             RandomValues.write(client, VALUES);
-            try (WriteLoad load = WriteLoad.start(cluster, 2)) {
+            try (WriteLoad load = WriteLoad.start(cluster.endpoints(), 2, Duration.ofMillis(20))) {
                 for (int member : new int[] {VICTIM, 1}) {
                     restart(member);
                     cluster.awaitServing(member);

@@ -45,8 +45,7 @@ final class RollingUpgradeIT {
     private final EndToEndCluster cluster =
             EndToEndCluster.of("--snapshot-bytes=8192", "--snapshot-catchup-entries=0");
 
-    /** Creating the AOT cache would take longer than it saves on these few starts. */
-    private final List<String> server = JangadaCommand.server(List.of());
+    private final List<String> server = JangadaCommand.server();
 
     private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
 
@@ -217,11 +216,11 @@ final class RollingUpgradeIT {
     private void awaitStoresOnDisk() {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
-            Await.until(
+            Await.sparingly(
                     "the version rises on m" + i,
                     () -> status(i).clusterVersion() == ClusterVersion.LATEST);
             // A member that was behind receives a store on disk as a snapshot, and moves none.
-            Await.until(
+            Await.sparingly(
                     "the store of m" + i + " is on disk",
                     () -> metric(i, "jangada_store_on_disk") == 1);
         }
@@ -229,7 +228,7 @@ final class RollingUpgradeIT {
 
     private void awaitNewSnapshot(int member) {
         long applied = status(member).status().raftAppliedIndex();
-        Await.until(
+        Await.sparingly(
                 "m" + member + " takes a snapshot",
                 () -> metric(member, "jangada_snapshot_index") > applied);
     }
@@ -245,7 +244,7 @@ final class RollingUpgradeIT {
         int leader = cluster.awaitLeader(EndToEndCluster.others(member));
         long index = status(leader).status().raftIndex();
         for (int other : EndToEndCluster.others(member)) {
-            Await.until(
+            Await.sparingly(
                     "m" + other + " compacts its log",
                     () -> metric(other, "jangada_log_first_index") > index + 1);
         }
@@ -270,7 +269,7 @@ final class RollingUpgradeIT {
 
     private void moveLeaderTo(int member) {
         long id = id(member);
-        Await.until(
+        Await.sparingly(
                 "m" + member + " leads",
                 () -> {
                     int leader = cluster.awaitLeader();
