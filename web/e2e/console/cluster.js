@@ -10,7 +10,8 @@ import { promisify } from 'node:util';
 import { expect } from '@playwright/test';
 
 const LAUNCHER = fileURLToPath(new URL('../../../jangada', import.meta.url));
-const ENVIRONMENT = { ...process.env, JANGADA_NO_BUILD: '1' };
+// These JVMs end before C2 would pay off.
+const ENVIRONMENT = { JANGADA_JAVA_OPTS: '-XX:TieredStopAtLevel=1', ...process.env, JANGADA_NO_BUILD: '1' };
 
 /** Runs a command of ./jangada, and returns its output. */
 export async function jangada(...words) {
