@@ -16,7 +16,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: Prometheus has no target whose job name contains "jangada".
-              runbook: docs/operations.md#monitoring
+              runbook: docs/monitoring.md#monitoring
 
   - interval: 1m
     input_series:
@@ -34,7 +34,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a does not respond.
-              runbook: docs/operations.md#replace-a-member
+              runbook: docs/members.md#replace-a-member
 
   - interval: 1m
     input_series:
@@ -50,7 +50,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada}
             exp_annotations:
               summary: No member of jangada responds.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -66,7 +66,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada}
             exp_annotations:
               summary: jangada has no leader, so writes and linearizable reads fail.
-              runbook: docs/operations.md#recover-from-a-lost-quorum
+              runbook: docs/recovery.md#recover-from-a-lost-quorum
 
   - interval: 1m
     input_series:
@@ -82,7 +82,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a knows no leader, although other members do.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -100,7 +100,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, Remote: c3}
             exp_annotations:
               summary: A member of jangada has no connection to member c3.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has restarted more than three times in 30 minutes.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The leader of jangada has changed more than four times in 15 minutes.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -150,7 +150,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The members of jangada have run different versions for six hours.
-              runbook: docs/operations.md#restart-a-member
+              runbook: docs/members.md#restart-a-member
 
   - interval: 1m
     input_series:
@@ -170,7 +170,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: The store of member a takes 81% of its quota.
-              runbook: docs/operations.md#the-store-has-reached-its-quota
+              runbook: docs/limits.md#the-store-has-reached-its-quota
 
   - interval: 1m
     input_series:
@@ -190,7 +190,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada, instance: a}
             exp_annotations:
               summary: 'Member a rejects writes or is about to: its store takes 96% of the quota.'
-              runbook: docs/operations.md#the-store-has-reached-its-quota
+              runbook: docs/limits.md#the-store-has-reached-its-quota
 
   - interval: 1m
     input_series:
@@ -218,7 +218,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: More than 1% of the fsyncs of member a take over 100 ms.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -234,7 +234,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a keeps rejecting calls because it is overloaded.
-              runbook: docs/operations.md#overload
+              runbook: docs/limits.md#overload
 
   - interval: 1m
     input_series:
@@ -250,7 +250,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Writes through member a keep being rejected or timing out.
-              runbook: docs/operations.md#space-and-load
+              runbook: docs/limits.md#space-and-load
 
   - interval: 1m
     input_series:
@@ -268,7 +268,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a spends more than 10% of its time in garbage collection.
-              runbook: docs/operations.md#failure-modes
+              runbook: docs/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -284,7 +284,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has found a corrupt snapshot on its disk.
-              runbook: docs/operations.md#verify-a-data-directory
+              runbook: docs/recovery.md#verify-a-data-directory
 
   - interval: 1m
     input_series:
@@ -302,7 +302,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has found damage in its log or its store.
-              runbook: docs/operations.md#a-damaged-log
+              runbook: docs/recovery.md#a-damaged-log
 
   - interval: 1m
     input_series:
@@ -316,7 +316,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has raised the CORRUPT alarm.
-              runbook: docs/operations.md#stores-that-differ
+              runbook: docs/recovery.md#stores-that-differ
       - {alertname: JangadaStoreDiffers, eval_time: 25m, exp_alerts: []}
 
   - interval: 1m
@@ -333,4 +333,4 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a, use: server, subject: CN=a}
             exp_annotations:
               summary: The server certificate CN=a of member a expires within two weeks.
-              runbook: docs/operations.md#alerts
+              runbook: docs/monitoring.md#alerts

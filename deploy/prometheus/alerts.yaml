@@ -10,7 +10,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus has no target whose job name contains "jangada".
-          runbook: docs/operations.md#monitoring
+          runbook: docs/monitoring.md#monitoring
 
       - alert: JangadaMemberDown
         expr: up{job=~".*jangada.*"} == 0
@@ -19,7 +19,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} does not respond.
-          runbook: docs/operations.md#replace-a-member
+          runbook: docs/members.md#replace-a-member
 
       - alert: JangadaClusterDown
         expr: max by (job) (up{job=~".*jangada.*"}) == 0
@@ -28,7 +28,7 @@ groups:
           severity: critical
         annotations:
           summary: No member of {{ $labels.job }} responds.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaNoLeader
         expr: max by (job) (etcd_server_has_leader{job=~".*jangada.*"}) == 0
@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.job }} has no leader, so writes and linearizable reads fail.'
-          runbook: docs/operations.md#recover-from-a-lost-quorum
+          runbook: docs/recovery.md#recover-from-a-lost-quorum
 
       - alert: JangadaMemberWithoutLeader
         expr: >-
@@ -48,7 +48,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} knows no leader, although other members do.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaPeerUnreachable
         expr: min by (job, Remote) (etcd_network_active_peers{job=~".*jangada.*"}) == 0
@@ -57,7 +57,7 @@ groups:
           severity: warning
         annotations:
           summary: A member of {{ $labels.job }} has no connection to member {{ $labels.Remote }}.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaMemberRestarting
         expr: changes(process_start_time_seconds{job=~".*jangada.*"}[30m]) > 3
@@ -65,7 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has restarted more than three times in 30 minutes.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaFrequentElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
@@ -73,7 +73,7 @@ groups:
           severity: warning
         annotations:
           summary: The leader of {{ $labels.job }} has changed more than four times in 15 minutes.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaMixedVersions
         expr: count by (job) (count by (job, version) (jangada_build_info{job=~".*jangada.*"})) > 1
@@ -82,7 +82,7 @@ groups:
           severity: warning
         annotations:
           summary: The members of {{ $labels.job }} have run different versions for six hours.
-          runbook: docs/operations.md#restart-a-member
+          runbook: docs/members.md#restart-a-member
 
       - alert: JangadaStoreNearQuota
         expr: >-
@@ -93,7 +93,7 @@ groups:
           severity: warning
         annotations:
           summary: The store of member {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its quota.
-          runbook: docs/operations.md#the-store-has-reached-its-quota
+          runbook: docs/limits.md#the-store-has-reached-its-quota
 
       - alert: JangadaStoreFull
         expr: >-
@@ -104,7 +104,7 @@ groups:
           severity: critical
         annotations:
           summary: 'Member {{ $labels.instance }} rejects writes or is about to: its store takes {{ $value | humanizePercentage }} of the quota.'
-          runbook: docs/operations.md#the-store-has-reached-its-quota
+          runbook: docs/limits.md#the-store-has-reached-its-quota
 
       - alert: JangadaSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*jangada.*"}[5m])) > 0.1
@@ -113,7 +113,7 @@ groups:
           severity: warning
         annotations:
           summary: More than 1% of the fsyncs of member {{ $labels.instance }} take over 100 ms.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaOverloaded
         expr: rate(jangada_calls_refused_total{job=~".*jangada.*"}[5m]) > 0
@@ -122,7 +122,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} keeps rejecting calls because it is overloaded.
-          runbook: docs/operations.md#overload
+          runbook: docs/limits.md#overload
 
       - alert: JangadaWritesFailing
         expr: rate(etcd_server_proposals_failed_total{job=~".*jangada.*"}[5m]) > 0
@@ -131,7 +131,7 @@ groups:
           severity: warning
         annotations:
           summary: Writes through member {{ $labels.instance }} keep being rejected or timing out.
-          runbook: docs/operations.md#space-and-load
+          runbook: docs/limits.md#space-and-load
 
       - alert: JangadaLongGarbageCollections
         expr: sum without (gc) (rate(jvm_gc_collection_seconds_sum{job=~".*jangada.*"}[5m])) > 0.1
@@ -140,7 +140,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} spends more than 10% of its time in garbage collection.
-          runbook: docs/operations.md#failure-modes
+          runbook: docs/recovery.md#failure-modes
 
       - alert: JangadaSnapshotCorrupt
         expr: increase(jangada_snapshots_damaged_total{job=~".*jangada.*"}[1h]) > 0
@@ -148,7 +148,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has found a corrupt snapshot on its disk.
-          runbook: docs/operations.md#verify-a-data-directory
+          runbook: docs/recovery.md#verify-a-data-directory
 
       # Damage that a member finds at its start is already counted in its first sample.
       - alert: JangadaStorageDamaged
@@ -160,7 +160,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has found damage in its log or its store.
-          runbook: docs/operations.md#a-damaged-log
+          runbook: docs/recovery.md#a-damaged-log
 
       - alert: JangadaStoreDiffers
         expr: max_over_time(jangada_corrupt_alarm{job=~".*jangada.*"}[15m]) > 0
@@ -168,7 +168,7 @@ groups:
           severity: critical
         annotations:
           summary: Member {{ $labels.instance }} has raised the CORRUPT alarm.
-          runbook: docs/operations.md#stores-that-differ
+          runbook: docs/recovery.md#stores-that-differ
 
       - alert: JangadaCertificateExpiring
         expr: >-
@@ -178,4 +178,4 @@ groups:
           severity: warning
         annotations:
           summary: The {{ $labels.use }} certificate {{ $labels.subject }} of member {{ $labels.instance }} expires within two weeks.
-          runbook: docs/operations.md#alerts
+          runbook: docs/monitoring.md#alerts

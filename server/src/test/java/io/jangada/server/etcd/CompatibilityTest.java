@@ -95,7 +95,7 @@ public final class CompatibilityTest {
 
     private static Set<String> listedMetrics() throws IOException {
         Set<String> metrics = firstColumn("compatibility.md", "Metrics");
-        metrics.addAll(firstColumn("operations.md", "Metrics"));
+        metrics.addAll(firstColumn("monitoring.md", "Metrics"));
         return metrics;
     }
 

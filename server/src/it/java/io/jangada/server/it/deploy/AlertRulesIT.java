@@ -31,21 +31,24 @@ final class AlertRulesIT {
     @Test
     void eachHasSilentAndFiringTestAndSectionInManual() throws IOException {
         String tests = Files.readString(TESTS);
-        String manual = Files.readString(DeployFiles.ROOT.resolveSibling("docs/operations.md"));
-        List<String> sections =
-                manual.lines()
-                        .filter(line -> line.matches("#+ .*"))
-                        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
-                        .map(title -> "docs/operations.md#" + title.replace(' ', '-'))
-                        .toList();
+        String manual = Files.readString(DeployFiles.ROOT.resolveSibling("docs/monitoring.md"));
         assertThat(AlertRule.all())
                 .isNotEmpty()
                 .allSatisfy(rule -> {
                     assertThat(tests)
                             .containsPattern(rule.alert() + ", .*exp_alerts: \\[]")
                             .containsPattern(rule.alert() + "\n.*\n.*\n +- exp_labels");
-                    assertThat(rule.annotations().get("runbook")).isIn(sections);
+                    String runbook = String.valueOf(rule.annotations().get("runbook"));
+                    assertThat(runbook).isIn(sections(runbook.replaceFirst("#.*", "")));
                     assertThat(manual).contains("`" + rule.alert() + "`");
                 });
+    }
+
+    private static List<String> sections(String page) throws IOException {
+        return Files.readAllLines(DeployFiles.ROOT.resolveSibling(page)).stream()
+                .filter(line -> line.matches("#+ .*"))
+                .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
+                .map(title -> page + "#" + title.replace(' ', '-'))
+                .toList();
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 @Tag("long")
 final class DamageMatrixIT {
-    private static final Path MANUAL = Path.of("../docs/operations.md");
+    private static final Path MANUAL = Path.of("../docs/recovery.md");
 
     /** Selects cells of the whole matrix by {@code KIND:DAMAGE}. */
     private static final String CELLS = System.getProperty("damage.cells", ".*");
@@ -121,7 +121,7 @@ final class DamageMatrixIT {
     private static Outcome documented(Cell cell, Topology topology) throws IOException {
         String row =
                 Files.readAllLines(MANUAL).stream()
-                        .dropWhile(line -> !line.equals("### Damaged files"))
+                        .dropWhile(line -> !line.equals("## Damaged files"))
                         .filter(line -> line.startsWith("| " + cell.kind.title + " |"))
                         .findFirst()
                         .orElseThrow();
