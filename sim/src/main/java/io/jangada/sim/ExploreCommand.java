@@ -2,10 +2,11 @@ package io.jangada.sim;
 
 import io.jangada.sim.explore.ModelSizes;
 import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.model.ModelFeature;
+import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.search.ModelCheckResult;
 import io.jangada.sim.explore.search.ModelChecker;
-import io.jangada.sim.explore.search.MoveKind;
-import io.jangada.sim.explore.search.Reductions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "explore",
         description = {
-            "Model-checks the Raft core: visits every state that a few servers can reach.",
+            "Model-checks the protocol: visits every state that a few servers can reach.",
             "It runs the real protocol code within the given bounds and checks the safety",
             "invariants in each state. Without any bound it checks a built-in list of model",
             "sizes, from small to large."
@@ -37,6 +38,7 @@ import java.util.concurrent.Callable;
             "",
             "Examples:",
             "  jangada explore                                   all built-in model sizes",
+            "  jangada explore --feature snapshot                those of one feature",
             "  jangada explore --servers 3 --entries 1 --terms 2",
             "",
             "Exit status: 0 if at least one model size was fully explored and no check",
@@ -49,6 +51,23 @@ final class ExploreCommand implements Callable<Integer> {
     private static final String FOLDER = "sim/src/main/resources/io/jangada/sim/explore";
 
     @Spec private @Nullable CommandSpec spec;
+
+    @Option(
+            names = "--feature",
+            paramLabel = "NAME",
+            description =
+                    "What to explore: replication, membership, snapshot, read, failover,"
+                            + " readmission or repair (default: replication if a bound is given,"
+                            + " otherwise all).")
+    private @Nullable String feature;
+
+    @Option(
+            names = "--requests",
+            paramLabel = "N",
+            description =
+                    "Maximum number of the feature's membership changes, snapshots, reads or"
+                            + " requests for a copy (default: 1).")
+    private @Nullable Integer requests;
 
     @Option(
             names = "--servers",
@@ -156,10 +175,11 @@ final class ExploreCommand implements Callable<Integer> {
                         && crashes == null
                         && duplicates == null
                         && drops == null
-                        && heartbeats == null;
+                        && heartbeats == null
+                        && requests == null;
         List<ModelBounds> sizes;
         try {
-            sizes = allSizes ? ModelSizes.builtIn().sizes() : List.of(bounds());
+            sizes = allSizes ? builtInSizes() : List.of(bounds());
         } catch (IllegalArgumentException impossible) {
             return fail(String.valueOf(impossible.getMessage()));
         }
@@ -187,6 +207,16 @@ final class ExploreCommand implements Callable<Integer> {
         return largest == null ? 1 : 0;
     }
 
+    private List<ModelBounds> builtInSizes() {
+        return ModelSizes.builtIn().sizes().stream()
+                .filter(size -> feature == null || size.feature() == feature())
+                .toList();
+    }
+
+    private ModelFeature feature() {
+        return feature == null ? ModelFeature.REPLICATION : ModelFeature.parse(feature);
+    }
+
     private ModelBounds bounds() {
         return new ModelBounds(
                 orDefault(servers, 3),
@@ -195,7 +225,9 @@ final class ExploreCommand implements Callable<Integer> {
                 orDefault(crashes, 0),
                 orDefault(duplicates, 0),
                 orDefault(drops, 0),
-                orDefault(heartbeats, 0));
+                orDefault(heartbeats, 0),
+                feature(),
+                orDefault(requests, 1));
     }
 
     private static int orDefault(@Nullable Integer given, int otherwise) {
@@ -261,6 +293,9 @@ final class ExploreCommand implements Callable<Integer> {
         for (MoveKind kind : outcome.missingMoveKinds(size, reductions())) {
             problems.add(
                     "no " + kind + " move was ever made, so this run does not cover its bounds");
+        }
+        for (String goal : outcome.missedGoals()) {
+            problems.add("no move reached " + goal + ", so these bounds do not cover the feature");
         }
         if (outcome.recoveryChecks() == 0) {
             problems.add(

@@ -35,10 +35,19 @@ final class ExploreCommandTest {
     }
 
     @Test
+    void failsIfBoundsDoNotReachFeature() {
+        assertThat(run("--feature", "snapshot", "--terms", "1")).isZero();
+        assertThat(run("--feature", "snapshot", "--terms", "1", "--requests", "0")).isEqualTo(1);
+        assertThat(out.toString()).contains("no move reached snapshot-offered");
+    }
+
+    @Test
     void rejectsInvalidBoundsWithOneLineError() {
         assertRejected("servers must be from 1 to 5, not 0", "--servers", "0");
         assertRejected("terms must be from 1 to 15, not 0", "--terms", "0");
         assertRejected("crashes must be from 0 to 15, not -1", "--crashes", "-1");
+        assertRejected("feature must be one of [replication, ", "--feature", "reads");
+        assertRejected("needs 3 servers", "--feature", "read", "--servers", "2");
         assertRejected("--minutes must be positive, was 0", "--minutes", "0");
     }
 

@@ -1,9 +1,9 @@
 package io.jangada.sim.explore;
 
 import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.search.ModelCheckResult;
 import io.jangada.sim.explore.search.ModelChecker;
-import io.jangada.sim.explore.search.Reductions;
 
 import org.jspecify.annotations.Nullable;
 

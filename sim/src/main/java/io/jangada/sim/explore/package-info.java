@@ -1,14 +1,13 @@
 /**
- * The model checker: explores every interleaving of a few servers within bounds, with the real core
- * of the raft module as the model.
+ * The model checker: explores every interleaving of a few servers within bounds, by stepping the
+ * shipped protocol.
  *
- * <p>Read in this order: {@code ModelBounds} (what is explored), {@code PackedState} (a state of
- * the model), {@code ServerState} and {@code ServerTransitions} (one server and its transitions),
- * {@code MoveGenerator} (what can happen next), {@code ModelInvariant} and its implementations
- * (what must hold), {@code ModelChecker} (the search). sim/EXPLORE.md explains why each reduction
- * is sound.
+ * <p>Read in this order: {@code model} (what is explored: {@code ModelFeature}, {@code
+ * ServerState}, and {@code ModelDriver}, which steps the protocol), {@code invariant} (what must
+ * hold), {@code search} ({@code MoveGenerator} and {@code ModelChecker}). sim/EXPLORE.md explains
+ * why each reduction is sound.
  *
- * <p>Nothing in this package prints, starts a thread or reads a clock.
+ * <p>Nothing in these packages prints, starts a thread or reads a clock.
  */
 @NullMarked
 package io.jangada.sim.explore;

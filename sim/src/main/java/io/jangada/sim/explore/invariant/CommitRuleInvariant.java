@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks I8, the commit rule: a leader advances its commit index only to an entry of its own term
- * that is durable on a majority. It needs both the transition and the cluster state that results
- * from it.
+ * that is durable on a quorum, or to one that a snapshot proves committed. It needs both the
+ * transition and the cluster state that results from it.
  */
 public final class CommitRuleInvariant {
     public static final String NAME = "I8";
@@ -19,7 +19,11 @@ public final class CommitRuleInvariant {
 
     public static @Nullable String check(ServerTransition transition, ClusterModelState cluster) {
         ServerState after = transition.after();
-        if (!after.isLeader() || !transition.advancesCommit()) {
+        ServerState before = transition.before();
+        // A leader steps down in the step that commits its removal.
+        boolean leads = before.isLeader() && before.term == after.term;
+        boolean installs = before.isDownloading() && !after.isDownloading();
+        if (!leads || installs || !transition.advancesCommit()) {
             return null;
         }
         long entry = after.log[(int) after.commit - 1];
@@ -28,9 +32,12 @@ public final class CommitRuleInvariant {
                     .formatted(after.self, after.term, after.commit, PackedEntry.term(entry));
         }
         int disks = cluster.disksWith(after.log, (int) after.commit);
-        return disks >= cluster.quorum()
+        // With writes that are durable at once, one transition can append and commit a
+        // configuration.
+        boolean changed = after.commit > before.log.length;
+        return (changed ? after : before).members().isQuorum(disks)
                 ? null
                 : "leader %d commits up to index %d, which is on %d disks"
-                        .formatted(after.self, after.commit, disks);
+                        .formatted(after.self, after.commit, Integer.bitCount(disks));
     }
 }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * One safety invariant from the I list in docs/rules.md. An invariant checks either one transition
- * of one server or a whole cluster state, however that state was reached.
+ * One safety invariant from docs/rules.md. An invariant checks either one transition of one server
+ * or a whole cluster state, however that state was reached.
  */
 public sealed interface ModelInvariant {
     String name();
@@ -32,7 +32,11 @@ public sealed interface ModelInvariant {
                     new AppendOnlyInvariant(),
                     new MonotonicityInvariant(),
                     new IndexOrderInvariant(),
-                    new DurableBeforeSendInvariant());
+                    new DurableBeforeSendInvariant(),
+                    new SnapshotLabelInvariant(),
+                    new MembershipInvariant(),
+                    new FreshReadInvariant(),
+                    new ReadmissionInvariant());
 
     List<OfState> OF_STATE =
             List.of(

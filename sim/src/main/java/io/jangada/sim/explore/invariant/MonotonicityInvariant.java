@@ -21,7 +21,10 @@ final class MonotonicityInvariant implements ModelInvariant.OfTransition {
         ServerState after = turn.after();
         if (turn.restarted()) {
             boolean known = after.term == after.disk.term() && after.vote == after.disk.vote();
-            return known
+            boolean soleVoterCampaigns =
+                    after.members().isQuorum(1 << after.self)
+                            && after.term == after.disk.term() + 1;
+            return known || soleVoterCampaigns
                     ? null
                     : "a restarted server does not have the term and vote of its disk: " + after;
         }

@@ -6,6 +6,9 @@ import io.jangada.raft.Standing;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Parses the encoded state of a Raft core (raft/DESIGN.md) and rewrites it in canonical form, so
@@ -13,10 +16,12 @@ import java.util.List;
  * because only the number of pending writes matters. Messages withheld for the same hard state
  * become a set, because they leave in one step and the network is unordered.
  *
- * <p>Servers can be renamed on the way: server s becomes {@code names[s]}. Ids are 1 to N, so a
- * server's position is its id minus one.
+ * <p>Servers can be renamed on the way: server s becomes {@code names[s]}. That requires a model of
+ * {@link ModelFeature#REPLICATION}, where every server is a voter and no message holds an id.
  */
-public final class CanonicalCoreState {
+final class CanonicalCoreState {
+    private static final int HEARD_FROM_LEADER = 1;
+
     private final byte[] input;
     private final int[] names;
     private final int servers;
@@ -28,6 +33,14 @@ public final class CanonicalCoreState {
     int vote;
     Standing role = Standing.FOLLOWER;
     int leader;
+    long nextReadToken;
+
+    /** The configuration in effect. */
+    ModelMembers members = new ModelMembers(0, 0, 0);
+
+    /** The number of compacted entries, which precede {@link #log}. */
+    int compacted;
+
     long[] log = PackedEntry.NONE;
     long commit;
     long applied;
@@ -36,10 +49,6 @@ public final class CanonicalCoreState {
 
     /** The canonical encoding. */
     final byte[] bytes;
-
-    public CanonicalCoreState(Bytes encoding, int[] names) {
-        this(encoding.toArray(), names);
-    }
 
     CanonicalCoreState(byte[] encoding, int[] names) {
         input = encoding;
@@ -54,12 +63,12 @@ public final class CanonicalCoreState {
         vote = copyServerId();
         copyVarint();
         copyServerId();
-        copyVarint();
+        nextReadToken = copyVarint();
         copyLog();
         copyRole();
         commit = copyVarint();
         applied = copyVarint();
-        leaderHeard = copyByte() != 0;
+        leaderHeard = (copyByte() & HEARD_FROM_LEADER) != 0;
         copyServerId();
         copyVarint();
         copyWithheldMessages();
@@ -114,33 +123,40 @@ public final class CanonicalCoreState {
 
     // The sections of the encoding.
 
-    /**
-     * Copies the member sets unchanged: they list all servers in order, so a renaming has no
-     * effect.
-     */
-    private void copyMembers() {
-        for (int set = 0; set < 4; set++) {
-            for (long count = copyVarint(); count > 0; count--) {
-                writeFixed64(readFixed64());
-            }
-        }
-        if (copyVarint() > 0) {
+    private ModelMembers copyMembers() {
+        ModelMembers copied = new ModelMembers(copyServerSet(), copyServerSet(), copyServerSet());
+        if (copyServerSet() + copyVarint() > 0) {
             throw new IllegalStateException(
-                    "the model has no member addresses, but the encoding has some");
+                    "the model has no joining learners or addresses, but the encoding has some");
         }
+        return copied;
+    }
+
+    /** Does not rename: where servers are renamed, a set holds all of them or none. */
+    private int copyServerSet() {
+        int set = 0;
+        for (long count = copyVarint(); count > 0; count--) {
+            int server = (int) readFixed64();
+            writeFixed64(server);
+            set |= 1 << server;
+        }
+        return set;
+    }
+
+    private SortedMap<Integer, ModelMembers> copyConfigurations() {
+        SortedMap<Integer, ModelMembers> byIndex = new TreeMap<>();
+        for (long count = copyVarint(); count > 0; count--) {
+            byIndex.put((int) copyVarint(), copyMembers());
+        }
+        return byIndex;
     }
 
     private void copyLog() {
+        compacted = (int) copyVarint();
+        copyVarint();
+        members = copyMembers();
+        SortedMap<Integer, ModelMembers> configurations = copyConfigurations();
         List<Long> terms = new ArrayList<>();
-        if (copyVarint() + copyVarint() > 0) {
-            throw new IllegalStateException(
-                    "the model has no compaction, but the encoded log is compacted");
-        }
-        copyMembers();
-        if (copyVarint() > 0) {
-            throw new IllegalStateException(
-                    "the model has no membership changes, but the encoded log has one");
-        }
         for (long count = copyVarint(); count > 0; count = copyVarint()) {
             long each = copyVarint();
             for (long i = 0; i < count; i++) {
@@ -152,6 +168,13 @@ public final class CanonicalCoreState {
         for (int i = 0; i < log.length; i++) {
             log[i] = PackedEntry.of(terms.get(i), copyVarint());
         }
+        configurations.forEach((index, configuration) -> {
+            int i = index - compacted - 1;
+            if (i < log.length) {
+                log[i] = PackedEntry.withMembers(log[i], configuration);
+            }
+            members = configuration;
+        });
         copyVarint();
         readVarint();
         long pending = readVarint();
@@ -178,26 +201,25 @@ public final class CanonicalCoreState {
         copyVarint();
         for (long questions = copyVarint(); questions > 0; questions--) {
             copyVarint();
-            copyTickets();
+            copyVarints(copyVarint());
         }
-        copyTickets();
+        copyVarints(copyVarint());
         copyVarint();
     }
 
-    private void copyTickets() {
-        for (long count = copyVarint(); count > 0; count--) {
-            copyVarint();
-        }
+    /** The servers in the order of their positions in the core's arrays. */
+    private int[] memberIds() {
+        return IntStream.rangeClosed(1, servers).filter(members::contains).toArray();
     }
 
     private void copyCandidate() {
         role = copyByte() != 0 ? Standing.PRE_CANDIDATE : Standing.CANDIDATE;
         copyByte();
         granted = new boolean[servers + 1];
-        for (int server = 1; server <= servers; server++) {
+        for (int server : memberIds()) {
             granted[names[server]] = input[position++] != 0;
         }
-        for (int server = 1; server <= servers; server++) {
+        for (int server : memberIds()) {
             output.writeByte(granted[server] ? 1 : 0);
         }
     }
@@ -206,32 +228,34 @@ public final class CanonicalCoreState {
         role = Standing.LEADER;
         leader = self;
         byte[][] peers = new byte[servers + 1][];
-        for (int server = 1; server <= servers; server++) {
+        for (int server : memberIds()) {
             int start = position;
             skipProgress();
             peers[names[server]] = Arrays.copyOfRange(input, start, position);
         }
-        for (int server = 1; server <= servers; server++) {
+        for (int server : memberIds()) {
             output.writeBytes(peers[server]);
         }
-        int early = (int) copyVarint();
-        int waiting = (int) copyVarint();
-        if (early + waiting > 0) {
-            throw new IllegalStateException(
-                    "the model has no reads, but the encoded leader has pending reads");
-        }
-        if (copyVarint() + copyVarint() > 0) {
-            throw new IllegalStateException(
-                    "the model has no reads, but the encoded leader has a read round");
-        }
-        copyLease();
+        copyReadQueue();
         copyVarint();
-        copyByte();
+        if (copyByte() != 0) {
+            copyVarint();
+            copyMembers();
+        }
     }
 
-    private void copyLease() {
-        copyVarint();
-        copyVarint();
+    private void copyReadQueue() {
+        for (long deferred = copyVarint(); deferred > 0; deferred--) {
+            copyServerId();
+            copyVarint();
+        }
+        for (long pending = copyVarint(); pending > 0; pending--) {
+            copyServerId();
+            copyVarints(3);
+        }
+        long newestRound = copyVarint();
+        long confirmedRound = copyVarint();
+        copyVarints(newestRound - confirmedRound + 2);
         copyByte();
     }
 
@@ -264,9 +288,7 @@ public final class CanonicalCoreState {
             copyServerId();
             Bytes requiredHardState = Bytes.owned(output.drain());
             copyServerId();
-            int start = position;
-            skipMessage();
-            output.writeBytes(input, start, position);
+            copyMessage();
             all.add(new WithheldMessage(requiredHardState, Bytes.owned(output.drain())));
         }
         List<WithheldMessage> normal = canonicalOrder(all);
@@ -300,29 +322,19 @@ public final class CanonicalCoreState {
         return normal;
     }
 
-    /** Messages contain no server ids, so they need no renaming. */
-    private void skipMessage() {
-        int kind = input[position++];
-        skipVarints(FIELDS[kind]);
-        switch (kind) {
-            case 2, 3, 4 -> position++;
-            case 5 -> skipEntries();
-            case 13 -> skipVarints(readVarint());
-            default -> {}
-        }
+    /** A leader's hard state is durable, so no withheld message has entries or a snapshot. */
+    private void copyMessage() {
+        int kind = copyByte();
+        copyVarints(FIELDS[kind]);
     }
 
-    /** The number of varints at the start of a message, by message kind. */
-    private static final int[] FIELDS = {0, 3, 1, 3, 1, 4, 2, 4, 4, 3, 1, 2, 3, 1};
+    /** The number of varints and booleans in a message, by message kind. */
+    private static final int[] FIELDS = {0, 3, 2, 4, 2, 0, 2, 4, 4, 3, 1, 2, 3};
 
-    private void skipEntries() {
-        readVarint();
-        long entries = 0;
-        for (long count = readVarint(); count > 0; count = readVarint()) {
-            readVarint();
-            entries += count;
+    private void copyVarints(long count) {
+        for (long i = 0; i < count; i++) {
+            copyVarint();
         }
-        skipVarints(entries + 1);
     }
 
     private void skipVarints(long count) {

@@ -7,19 +7,19 @@ package io.jangada.sim.explore.model;
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ClusterModelState(ServerState[] servers, HistoryVariables history) {
-    public int quorum() {
-        return (servers.length - 1) / 2 + 1;
+    public ModelBounds bounds() {
+        return servers[1].bounds;
     }
 
     /**
-     * Returns the number of disks whose log starts with the first {@code count} entries of {@code
-     * log}.
+     * Returns the bit set of the disks whose log starts with the first {@code count} entries of
+     * {@code log}.
      */
     public int disksWith(long[] log, int count) {
         int disks = 0;
         for (int server = 1; server < servers.length; server++) {
             if (isPrefix(log, count, servers[server].disk.log())) {
-                disks++;
+                disks |= 1 << server;
             }
         }
         return disks;

@@ -102,7 +102,7 @@ public final class HistoryVariables {
         Arrays.fill(next.votes[after.self], 0, (int) Math.min(after.disk.term(), terms + 1), 0);
         Arrays.fill(next.leaders, 0, (int) Math.min(durableTerm, terms + 1), 0);
         return transition.advancesCommit()
-                ? next.committing(transition.before().commit, after)
+                ? next.committing(transition.commitBefore(), after)
                 : next;
     }
 

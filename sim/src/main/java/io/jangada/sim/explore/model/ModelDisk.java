@@ -10,11 +10,14 @@ import java.util.List;
  * a hard state that was issued before them.
  *
  * @param log the durable log, as {@link PackedEntry} values; never modified
+ * @param snapshot the entries that the newest snapshot stands for. {@code log} keeps them too, for
+ *     the invariants; a restarted server does not see them.
  * @param pending the pending writes, in the order in which the core issued them
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
-    public static final ModelDisk EMPTY = new ModelDisk(0, 0, PackedEntry.NONE, List.of());
+public record ModelDisk(long term, int vote, long[] log, long[] snapshot, List<Write> pending) {
+    public static final ModelDisk EMPTY =
+            new ModelDisk(0, 0, PackedEntry.NONE, PackedEntry.NONE, List.of());
 
     /** A pending write, which a power cut may still lose. */
     public sealed interface Write {
@@ -35,7 +38,7 @@ public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
     public ModelDisk withPending(Write write) {
         List<Write> more = new ArrayList<>(pending);
         more.add(write);
-        return new ModelDisk(term, vote, log, List.copyOf(more));
+        return new ModelDisk(term, vote, log, snapshot, List.copyOf(more));
     }
 
     public boolean canSave() {
@@ -56,7 +59,7 @@ public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
     public ModelDisk save() {
         for (int i = 0; i < pending.size(); i++) {
             if (pending.get(i) instanceof Write.Vote saved) {
-                return new ModelDisk(saved.term(), saved.vote(), log, without(i));
+                return new ModelDisk(saved.term(), saved.vote(), log, snapshot, without(i));
             }
         }
         throw new IllegalStateException("no hard state is pending");
@@ -71,7 +74,7 @@ public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
         int kept = (int) append.first() - 1;
         long[] whole = Arrays.copyOf(log, kept + append.entries().length);
         System.arraycopy(append.entries(), 0, whole, kept, append.entries().length);
-        return new ModelDisk(term, vote, whole, without(0));
+        return new ModelDisk(term, vote, whole, snapshot, without(0));
     }
 
     private List<Write> without(int position) {
@@ -108,8 +111,16 @@ public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
         }
     }
 
+    /** Recovery drops a log that does not continue from the snapshot. */
     private ModelDisk withoutPending() {
-        return new ModelDisk(term, vote, log, List.of());
+        boolean continues = ClusterModelState.isPrefix(snapshot, snapshot.length, log);
+        return new ModelDisk(term, vote, continues ? log : snapshot, snapshot, List.of());
+    }
+
+    ModelDisk withSnapshot(long[] content) {
+        return content.length > snapshot.length
+                ? new ModelDisk(term, vote, log, content, pending)
+                : this;
     }
 
     ModelDisk renamed(int[] names) {
@@ -118,13 +129,14 @@ public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
                 write instanceof Write.Vote saved
                         ? new Write.Vote(saved.term(), names[saved.vote()])
                         : write);
-        return new ModelDisk(term, names[vote], log, List.copyOf(writes));
+        return new ModelDisk(term, names[vote], log, snapshot, List.copyOf(writes));
     }
 
     void encodeTo(VarintBuffer to) {
         to.writeVarint(term);
         to.writeVarint(vote);
         to.writeVarints(log);
+        to.writeVarints(snapshot);
         for (Write each : pending) {
             switch (each) {
                 case Write.Vote saved -> {
@@ -143,6 +155,12 @@ public record ModelDisk(long term, int vote, long[] log, List<Write> pending) {
 
     @Override
     public String toString() {
-        return "term " + term + " vote " + vote + " log " + PackedEntry.format(log);
+        return "term "
+                + term
+                + " vote "
+                + vote
+                + " log "
+                + PackedEntry.format(log)
+                + (snapshot.length == 0 ? "" : " snapshot " + snapshot.length);
     }
 }

@@ -1,48 +1,69 @@
 package io.jangada.sim.explore.model;
 
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.Objects;
+
 /**
- * The immutable state of one server in the model: its Raft core, in canonical form, and its disk.
+ * The immutable state of one server in the model: its protocol, in canonical form, and its disk.
  */
 public final class ServerState {
+    public final ModelBounds bounds;
     public final int self;
-    public final byte[] core;
     public final ModelDisk disk;
     public final long term;
     public final int vote;
     public final Standing role;
+
+    /** The log from index 1. The compacted entries are those of the disk's snapshot. */
     public final long[] log;
+
     public final long commit;
     public final long applied;
-    public final boolean leaderHeard;
     public final boolean canSave;
 
     /** The number of possible results of a power cut. */
     public final int crashOutcomeCount;
 
-    private final boolean[] granted;
-    private final int servers;
+    private final @Nullable Memory memory;
 
-    public ServerState(CanonicalCoreState core, ModelDisk disk, int servers) {
+    /**
+     * What a power cut erases.
+     *
+     * @param rules the encoded state of the protocol's rules around the core
+     * @param download the offer of the snapshot that is being downloaded
+     * @param damaged whether {@code rules} knows of a damaged entry
+     */
+    record Memory(
+            CanonicalCoreState core,
+            Bytes rules,
+            @Nullable ModelMessage download,
+            boolean damaged) {}
+
+    ServerState(ModelBounds bounds, Memory memory, ModelDisk disk) {
+        CanonicalCoreState core = memory.core();
+        this.bounds = bounds;
+        this.memory = memory;
         this.self = core.self;
-        this.core = core.bytes;
         this.disk = disk;
         this.term = core.term;
         this.vote = core.vote;
         this.role = core.role;
-        this.log = core.log;
+        this.log = Arrays.copyOf(disk.snapshot(), core.compacted + core.log.length);
+        System.arraycopy(core.log, 0, log, core.compacted, core.log.length);
         this.commit = core.commit;
         this.applied = core.applied;
-        this.leaderHeard = core.leaderHeard;
         this.canSave = disk.canSave();
         this.crashOutcomeCount = disk.crashOutcomes().size();
-        this.granted = core.granted;
-        this.servers = servers;
     }
 
-    /** Creates a state without an encoded core, for tests of invariants that do not step it. */
+    /** Creates a state that cannot be stepped, for tests of invariants. */
     public ServerState(
+            ModelBounds bounds,
             int self,
             long term,
             int vote,
@@ -51,8 +72,9 @@ public final class ServerState {
             long commit,
             long applied,
             ModelDisk disk) {
+        this.bounds = bounds;
+        this.memory = null;
         this.self = self;
-        this.core = new byte[0];
         this.disk = disk;
         this.term = term;
         this.vote = vote;
@@ -60,49 +82,71 @@ public final class ServerState {
         this.log = log;
         this.commit = commit;
         this.applied = applied;
-        this.leaderHeard = false;
         this.canSave = disk.canSave();
         this.crashOutcomeCount = 0;
-        this.granted = new boolean[0];
-        this.servers = 0;
+    }
+
+    Memory memory() {
+        return Objects.requireNonNull(memory, "this state cannot be stepped");
     }
 
     public boolean isLeader() {
         return role == Standing.LEADER;
     }
 
+    public boolean hasHeardLeader() {
+        return memory().core().leaderHeard;
+    }
+
+    public boolean isReadmitted() {
+        return bounds.isReadmitted(self);
+    }
+
+    public boolean isDamaged() {
+        return memory().damaged();
+    }
+
+    public boolean isDownloading() {
+        return memory != null && memory.download() != null;
+    }
+
     /** Returns whether this candidate has received the vote or pre-vote of {@code server}. */
     public boolean isGranted(int server) {
+        boolean[] granted = memory().core().granted;
         return server < granted.length && granted[server];
     }
 
+    /** The latest configuration in the log. */
+    public ModelMembers members() {
+        return bounds.membersAt(log, log.length);
+    }
+
+    /** The configuration that the core uses. */
+    public ModelMembers membersInEffect() {
+        return memory == null ? members() : memory.core().members;
+    }
+
+    /** Only for {@link ModelFeature#REPLICATION}, where ids occur in the core and on disk alone. */
     public ServerState renamed(int[] names) {
-        return new ServerState(new CanonicalCoreState(core, names), disk.renamed(names), servers);
+        CanonicalCoreState core = new CanonicalCoreState(memory().core().bytes, names);
+        return new ServerState(
+                bounds, new Memory(core, memory().rules(), null, false), disk.renamed(names));
     }
 
     public byte[] key() {
+        ModelMessage download = memory().download();
         VarintBuffer key = new VarintBuffer();
-        key.writeVarint(core.length);
-        key.writeBytes(core);
+        key.writeSized(memory().core().bytes);
+        key.writeSized(memory().rules().toArray());
+        key.writeSized(download == null ? new byte[0] : download.key());
         disk.encodeTo(key);
         return key.drain();
     }
 
     @Override
     public String toString() {
-        return self
-                + " "
-                + role
-                + " term "
-                + term
-                + " vote "
-                + vote
-                + " log "
-                + PackedEntry.format(log)
-                + " commit "
-                + commit
-                + "; disk "
-                + disk
+        return "%d %s term %d vote %d log %s commit %d; disk %s"
+                        .formatted(self, role, term, vote, PackedEntry.format(log), commit, disk)
                 + (disk.pending().isEmpty() ? "" : " pending " + disk.pending());
     }
 }

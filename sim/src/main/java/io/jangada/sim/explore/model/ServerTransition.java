@@ -1,14 +1,19 @@
 package io.jangada.sim.explore.model;
 
+import io.jangada.raft.Output;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * The effect of one event on one server. It depends only on the server's state and the event, so it
  * is computed once.
  *
  * @param restarted whether the event was a power cut, which only the disk survives
+ * @param reads the reads that may now be served
+ * @param probes the probes that were hit
  * @param failure the message of the exception that stopped the core, or null
  */
 public record ServerTransition(
@@ -16,9 +21,24 @@ public record ServerTransition(
         ServerState after,
         boolean restarted,
         List<ModelMessage> sent,
+        List<Output.ReadReady> reads,
+        Set<String> probes,
         @Nullable String failure) {
+    public ServerTransition(
+            ServerState before,
+            ServerState after,
+            boolean restarted,
+            List<ModelMessage> sent,
+            @Nullable String failure) {
+        this(before, after, restarted, sent, List.of(), Set.of(), failure);
+    }
+
     public boolean advancesCommit() {
-        return !restarted && after.commit > before.commit;
+        return after.commit > commitBefore();
+    }
+
+    long commitBefore() {
+        return restarted ? after.disk.snapshot().length : before.commit;
     }
 
     /** Returns whether this transition can change the history variables. */

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * A growable byte buffer that writes varints as the core does: seven bits at a time, lowest first.
  */
-public final class VarintBuffer {
+final class VarintBuffer {
     private byte[] array = new byte[256];
     private int size;
 
@@ -14,7 +14,7 @@ public final class VarintBuffer {
         array[size++] = (byte) value;
     }
 
-    public void writeVarint(long value) {
+    void writeVarint(long value) {
         ensureCapacity(10);
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
@@ -37,11 +37,16 @@ public final class VarintBuffer {
         size += end - start;
     }
 
-    public void writeBytes(byte[] from) {
+    void writeBytes(byte[] from) {
         writeBytes(from, 0, from.length);
     }
 
-    public byte[] drain() {
+    void writeSized(byte[] from) {
+        writeVarint(from.length);
+        writeBytes(from);
+    }
+
+    byte[] drain() {
         byte[] taken = Arrays.copyOf(array, size);
         size = 0;
         return taken;

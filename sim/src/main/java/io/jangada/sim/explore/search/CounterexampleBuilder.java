@@ -3,26 +3,34 @@ package io.jangada.sim.explore.search;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.sim.check.Violation;
+import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.ModelDisk;
+import io.jangada.sim.explore.model.ModelFeature;
 import io.jangada.sim.explore.model.ModelMessage;
+import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.script.ScriptStep;
 import io.jangada.sim.script.StepScript;
+import io.jangada.sim.script.ViolationReport;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Replays a path of the search and converts it to script steps, undoing the renamings so that each
- * server keeps its original id.
+ * Replays a path of the search and formats it, undoing the renamings so that each server keeps its
+ * original id.
  */
 final class CounterexampleBuilder {
     private final MoveGenerator moves;
     private final ServerTransitions servers;
     private final SymmetryReduction symmetry;
     private final Reductions reductions;
+    private final ModelBounds bounds;
     private final PackedState state;
+    private final List<String> events = new ArrayList<>();
     private final List<ScriptStep> steps = new ArrayList<>();
 
     /** The original id of each server, by its current id. */
@@ -34,6 +42,7 @@ final class CounterexampleBuilder {
             SymmetryReduction symmetry,
             ModelBounds bounds,
             Reductions reductions) {
+        this.bounds = bounds;
         this.moves = moves;
         this.servers = servers;
         this.symmetry = symmetry;
@@ -46,7 +55,7 @@ final class CounterexampleBuilder {
      * Replays the moves of {@code path}, then move {@code last} unless it is 0, then the recovery
      * events.
      */
-    StepScript build(int[] path, int last, List<RecoveryCheck.Event> recovery) {
+    void replay(int[] path, int last, List<RecoveryCheck.Event> recovery) {
         state.set(moves.initial());
         symmetry.normalize(state);
         for (int ordinal : path) {
@@ -56,7 +65,6 @@ final class CounterexampleBuilder {
             replayMove(last);
         }
         recovery.forEach(each -> add(each.server(), each.serverState(), each.event()));
-        return new StepScript(names.length - 1, StepScript.DEFAULT_SETTINGS, false, steps);
     }
 
     private void replayMove(int ordinal) {
@@ -83,49 +91,72 @@ final class CounterexampleBuilder {
         names = renamed;
     }
 
-    private void add(int server, int local, int event) {
-        ServerId at = id(server);
-        if (event >= ServerTransitions.MESSAGE) {
-            ModelMessage envelope = servers.messages.value(event - ServerTransitions.MESSAGE);
-            if (isVoteRequest(envelope.message()) && reductions.silence()) {
-                steps.add(new ScriptStep.Silence(at));
-            }
-            steps.add(new ScriptStep.Deliver(id(envelope.from()), at, envelope.message(), -1));
-        } else {
-            steps.add(localStep(at, servers.states.value(local), event));
+    /** Formats the events of {@link #replay}: as a scenario if scripts have all of its moves. */
+    List<String> format(ModelViolation violation) {
+        if (bounds.feature() != ModelFeature.REPLICATION) {
+            return listEvents();
         }
+        StepScript script =
+                new StepScript(bounds.servers(), StepScript.DEFAULT_SETTINGS, false, steps);
+        return ViolationReport.lines(
+                script, new Violation(violation.invariant(), violation.description()));
+    }
+
+    private List<String> listEvents() {
+        List<String> lines = new ArrayList<>(List.of("from the initial state"));
+        PackedState initial = moves.initial();
+        for (int server = 1; server <= bounds.servers(); server++) {
+            lines.add("    " + servers.states.value(initial.serverState(server)));
+        }
+        lines.addAll(events);
+        return lines;
+    }
+
+    private void add(int server, int local, int event) {
+        MoveKind kind = MoveKind.of(event);
+        int argument = MoveKind.argument(event);
+        if (bounds.feature() == ModelFeature.REPLICATION) {
+            steps.add(scriptStep(id(server), servers.states.value(local), kind, argument));
+        } else {
+            events.add(
+                    kind
+                            + " "
+                            + (kind == MoveKind.DELIVER
+                                    ? servers.messages.value(argument)
+                                    : "at " + server));
+            events.add("    " + servers.states.value(servers.effect(local, event).next()));
+        }
+    }
+
+    private ScriptStep scriptStep(ServerId at, ServerState before, MoveKind kind, int argument) {
+        return switch (kind) {
+            case DELIVER -> {
+                ModelMessage envelope = servers.messages.value(argument);
+                if (isVoteRequest(envelope.message()) && reductions.silence()) {
+                    steps.add(new ScriptStep.Silence(at));
+                }
+                yield new ScriptStep.Deliver(id(envelope.from()), at, envelope.message(), -1);
+            }
+            case ELAPSE ->
+                    reductions.promises() ? new ScriptStep.Campaign(at) : new ScriptStep.Elapse(at);
+            case HEARTBEAT -> new ScriptStep.Heartbeat(at);
+            case STEP_DOWN -> new ScriptStep.QuorumSilent(at);
+            case SILENCE -> new ScriptStep.Silence(at);
+            case SAVE -> new ScriptStep.Save(at, 1);
+            case FORCE -> new ScriptStep.Force(at, 1);
+            case HEARSAY -> new ScriptStep.Hear(at, argument);
+            case LOST -> new ScriptStep.Lost(at, id(argument));
+            case PROPOSE -> new ScriptStep.Propose(at, Sizes.of(argument));
+            case CRASH -> {
+                ModelDisk.CrashOutcome left = before.disk.crashOutcomes().get(argument);
+                yield new ScriptStep.Reboot(at, left.saves(), left.entries(), 0);
+            }
+            default -> throw new IllegalArgumentException("a script has no step for " + kind);
+        };
     }
 
     private static boolean isVoteRequest(Message message) {
         return message instanceof Message.RequestVote || message instanceof Message.PreVote;
-    }
-
-    private ScriptStep localStep(ServerId at, ServerState before, int event) {
-        return switch (event) {
-            case ServerTransitions.ELAPSE ->
-                    reductions.promises() ? new ScriptStep.Campaign(at) : new ScriptStep.Elapse(at);
-            case ServerTransitions.HEARTBEAT -> new ScriptStep.Heartbeat(at);
-            case ServerTransitions.QUORUM_SILENT -> new ScriptStep.QuorumSilent(at);
-            case ServerTransitions.SILENT -> new ScriptStep.Silence(at);
-            case ServerTransitions.SAVE -> new ScriptStep.Save(at, 1);
-            case ServerTransitions.FORCE -> new ScriptStep.Force(at, 1);
-            default -> rangedStep(at, before, event);
-        };
-    }
-
-    private ScriptStep rangedStep(ServerId at, ServerState before, int event) {
-        if (event >= ServerTransitions.HEARSAY) {
-            return new ScriptStep.Hear(at, event - ServerTransitions.HEARSAY);
-        }
-        if (event >= ServerTransitions.CRASH) {
-            ModelDisk.CrashOutcome left =
-                    before.disk.crashOutcomes().get(event - ServerTransitions.CRASH);
-            return new ScriptStep.Reboot(at, left.saves(), left.entries(), 0);
-        }
-        if (event >= ServerTransitions.LOST) {
-            return new ScriptStep.Lost(at, id(event - ServerTransitions.LOST));
-        }
-        return new ScriptStep.Propose(at, Sizes.of(event - ServerTransitions.PROPOSE + 1));
     }
 
     private ServerId id(int server) {

@@ -1,5 +1,6 @@
 package io.jangada.sim.explore.search;
 
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
 import io.jangada.raft.Standing;
 import io.jangada.sim.explore.model.ModelMessage;
@@ -22,6 +23,9 @@ final class DeadMessageFilter {
     }
 
     boolean isDead(ModelMessage envelope, ServerState from, ServerState to) {
+        if (envelope.body() instanceof PeerMessage.Repair) {
+            return !from.isDamaged() && !to.isDamaged(); // Only one entry is ever damaged.
+        }
         return switch (envelope.message()) {
             case Message.RequestVoteReply(long term, boolean granted) ->
                     granted
@@ -30,7 +34,9 @@ final class DeadMessageFilter {
             case Message.PreVoteReply(long term, boolean granted) ->
                     isPast(term, to) || (hearsay && !granted);
             case Message.AppendAccepted reply -> isObsoleteReply(reply.term(), to);
-            case Message.AppendRejected reply -> isObsoleteReply(reply.term(), to);
+            // A rejection of any term can make a leader probe again, as after a re-admission.
+            case Message.AppendRejected reply ->
+                    isPast(reply.term(), to) && to.disk.term() >= terms && !mayLead(to, to.term);
             case Message.HeartbeatReply reply -> isObsoleteReply(reply.term(), to);
             case Message.AppendEntries append -> isObsoleteRequest(append.term(), from, to);
             case Message.Heartbeat heartbeat -> isObsoleteRequest(heartbeat.term(), from, to);
@@ -39,14 +45,14 @@ final class DeadMessageFilter {
                             || (hearsay && !awaitsVote(from, request.term(), envelope.to()));
             case Message.PreVote request ->
                     from.disk.term() >= terms && isPast(request.term(), from);
-            case Message.TimeoutNow ignored -> false;
-            case Message.InstallSnapshot ignored -> false;
+            case Message.TimeoutNow request -> request.term() < to.disk.term();
+            case Message.InstallSnapshot offer -> isObsoleteRequest(offer.term(), from, to);
             case Message.FetchSnapshot ignored -> false;
             case Message.SnapshotChunk ignored -> false;
             case Message.ChangeMembers ignored -> false;
             case Message.ChangeMembersReply ignored -> false;
-            case Message.ReadIndex ignored -> false;
-            case Message.ReadIndexReply ignored -> false;
+            case Message.ReadIndex request -> isObsoleteReply(request.term(), to);
+            case Message.ReadIndexReply reply -> reply.term() < to.disk.term();
             case Message.Forward ignored -> false;
         };
     }

@@ -5,13 +5,15 @@ import io.jangada.sim.explore.model.ServerTransition;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
+
 /**
  * A {@link ServerTransition} whose server state and messages are replaced by their interned
  * numbers.
  *
  * @param next the state of the server afterwards
  * @param sent the messages sent; never modified
- * @param idle whether nothing changed and nothing was sent
+ * @param idle whether nothing changed, nothing was sent and no invariant was violated
  * @param forHistory the full transition if the history or the commit rule needs it, otherwise null
  */
 @SuppressWarnings("ArrayRecordComponent")
@@ -19,5 +21,6 @@ record InternedTransition(
         int next,
         int[] sent,
         boolean idle,
+        Set<String> probes,
         @Nullable ServerTransition forHistory,
         @Nullable ModelViolation violation) {}

@@ -1,13 +1,14 @@
 package io.jangada.sim.explore.search;
 
 import io.jangada.sim.explore.model.ModelBounds;
-import io.jangada.sim.script.StepScript;
-import io.jangada.sim.script.ViolationReport;
+import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.Reductions;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The result of a run of the model checker.
@@ -21,8 +22,8 @@ import java.util.Map;
  * @param violatedInvariant the violated invariant, or null
  * @param description description of the violation; empty if there is none
  * @param length number of moves in the shortest path to the violation; 0 if there is none
- * @param counterexample that path, followed by the recovery steps if recovery failed; null if there
- *     is no violation
+ * @param counterexample formats that path, followed by the recovery steps if recovery failed
+ * @param missedGoals the goals of the feature that no move reached
  */
 public record ModelCheckResult(
         long states,
@@ -34,14 +35,11 @@ public record ModelCheckResult(
         @Nullable String violatedInvariant,
         String description,
         int length,
-        @Nullable StepScript counterexample) {
-    /** Formats the counterexample as a scenario and a diagram; empty if there is no violation. */
+        Supplier<List<String>> counterexample,
+        List<String> missedGoals) {
+    /** Formats the counterexample; empty if there is no violation. */
     public List<String> trace() {
-        return violatedInvariant == null || counterexample == null
-                ? List.of()
-                : ViolationReport.lines(
-                        counterexample,
-                        new io.jangada.sim.check.Violation(violatedInvariant, description));
+        return counterexample.get();
     }
 
     /** Returns the kinds of move that the bounds allow but that were never made. */

@@ -6,16 +6,19 @@ import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ClusterModelState;
 import io.jangada.sim.explore.model.HistoryVariables;
 import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
-import io.jangada.sim.script.StepScript;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Explores every state that is reachable within the bounds. The search is breadth-first, so the
@@ -47,6 +50,7 @@ public final class ModelChecker {
     private final SearchFrontier frontier = new SearchFrontier();
     private final ParentLinks parents = new ParentLinks();
     private final Map<MoveKind, Long> moveCounts = new EnumMap<>(MoveKind.class);
+    private final List<String> missedGoals;
     private final ServerState[] scratch;
     private long transitions;
     private long recoveryChecks;
@@ -56,9 +60,10 @@ public final class ModelChecker {
     private @Nullable ModelViolation violation;
     private Consumer<ClusterModelState> observer = world -> {};
 
-    public ModelChecker(ModelBounds bounds, Reductions reductions) {
+    public ModelChecker(ModelBounds bounds, Reductions requested) {
         this.bounds = bounds;
-        this.reductions = reductions;
+        reductions = requested.soundFor(bounds.feature());
+        missedGoals = new ArrayList<>(bounds.feature().goals());
         for (MoveKind kind : MoveKind.values()) {
             moveCounts.put(kind, 0L);
         }
@@ -67,7 +72,7 @@ public final class ModelChecker {
                 reductions.symmetry()
                         ? IdPermutations.all(count)
                         : IdPermutations.identityOnly(count);
-        servers = new ServerTransitions(count, reductions, renamings);
+        servers = new ServerTransitions(reductions, renamings);
         histories = new InternTable<>(HistoryVariables::key, HistoryVariables::renamed, renamings);
         moves = new MoveGenerator(bounds, reductions, servers, histories);
         symmetry = new SymmetryReduction(count, servers, histories, renamings);
@@ -115,6 +120,7 @@ public final class ModelChecker {
         moved = true;
         transitions++;
         moveCounts.merge(move.kind, 1L, Long::sum);
+        missedGoals.removeAll(effect.probes());
         violation = effect.violation();
         ServerTransition turn = effect.forHistory();
         if (violation == null && turn != null && turn.advancesCommit()) {
@@ -167,16 +173,17 @@ public final class ModelChecker {
 
     private ModelCheckResult outcome(int depth) {
         ModelViolation found = violation;
-        StepScript counterexample = null;
+        Supplier<List<String>> counterexample = List::of;
         int length = 0;
         if (found != null) {
             int[] path = parents.path(Math.max(0, parent - 1));
             List<RecoveryCheck.Event> events =
                     lastOrdinal == 0 ? recoveryCheck.events() : List.of();
             length = path.length + (lastOrdinal == 0 ? 0 : 1);
-            counterexample =
-                    new CounterexampleBuilder(moves, servers, symmetry, bounds, reductions)
-                            .build(path, lastOrdinal, events);
+            CounterexampleBuilder builder =
+                    new CounterexampleBuilder(moves, servers, symmetry, bounds, reductions);
+            builder.replay(path, lastOrdinal, events);
+            counterexample = () -> builder.format(found);
         }
         return new ModelCheckResult(
                 seen.count(),
@@ -188,7 +195,8 @@ public final class ModelChecker {
                 found == null ? null : found.invariant(),
                 found == null ? "" : found.description(),
                 length,
-                counterexample);
+                counterexample,
+                missedGoals);
     }
 
     /** Describes the sizes of the intern tables and how often a core was stepped. */

@@ -1,5 +1,7 @@
 package io.jangada.sim.explore.search;
 
+import io.jangada.sim.explore.model.MoveKind;
+
 /** One move of the model: an event at one server. Mutable, and reused to avoid allocation. */
 final class Move {
     MoveKind kind = MoveKind.CRASH;
@@ -7,7 +9,7 @@ final class Move {
     /** The server at which it happens; 0 for the pseudo-move that leads to the initial state. */
     int server;
 
-    /** The event, as numbered by {@link ServerTransitions}. */
+    /** The event, as numbered by {@link MoveKind#event}. */
     int event;
 
     /** The sender of the delivered message, or 0. */
@@ -48,8 +50,14 @@ final class Move {
                 && !(kind == MoveKind.PROPOSE && last.kind == MoveKind.PROPOSE);
     }
 
-    /** A power cut, a lost connection and a learned term involve other servers too. */
+    /**
+     * A power cut, a lost connection and a learned term involve other servers too, and a read
+     * depends on what they have committed.
+     */
     private static boolean isLocal(MoveKind kind) {
-        return kind != MoveKind.CRASH && kind != MoveKind.DROP && kind != MoveKind.HEARSAY;
+        return switch (kind) {
+            case CRASH, DROP, HEARSAY, READ, LEASE_READ -> false;
+            default -> true;
+        };
     }
 }

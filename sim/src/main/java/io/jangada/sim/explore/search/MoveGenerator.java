@@ -3,10 +3,17 @@ package io.jangada.sim.explore.search;
 import io.jangada.raft.Message;
 import io.jangada.raft.Standing;
 import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.InitialState;
 import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.model.ModelFeature;
 import io.jangada.sim.explore.model.ModelMessage;
+import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.ReadTicket;
+import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
+
+import java.util.Set;
 
 /** Enumerates the moves that are enabled in a state, with the successor state of each. */
 final class MoveGenerator {
@@ -46,11 +53,19 @@ final class MoveGenerator {
     }
 
     PackedState initial() {
+        InitialState start = new InitialState(bounds, reductions);
         PackedState initial = new PackedState(bounds.servers());
         for (int server = 1; server <= bounds.servers(); server++) {
-            initial.serverState(server, servers.initialState(server));
+            initial.serverState(server, servers.states.intern(start.cluster().servers()[server]));
         }
-        initial.history(histories.intern(HistoryVariables.empty(bounds.servers(), bounds.terms())));
+        initial.history(histories.intern(start.cluster().history()));
+        for (ModelMessage message : start.delayed()) {
+            int number = servers.messages.intern(message);
+            if (!isHeartbeat(number)) {
+                initial.addMessage(number);
+            }
+            initial.markBroken(message.from(), message.to());
+        }
         return initial;
     }
 
@@ -71,31 +86,78 @@ final class MoveGenerator {
 
     private void serverMoves(int server, ServerState serverState) {
         if (serverState.canSave) {
-            localMove(MoveKind.SAVE, server, ServerTransitions.SAVE);
+            localMove(MoveKind.SAVE, server, 0);
         }
         if (serverState.disk.canForce()) {
-            localMove(MoveKind.FORCE, server, ServerTransitions.FORCE);
+            localMove(MoveKind.FORCE, server, 0);
         }
         if (reductions.hearsay()) {
             learnTermMoves(server, serverState);
         }
         if (serverState.isLeader()) {
             leaderMoves(server);
-        } else {
+        } else if (bounds.feature().hasElectionTimeouts()) {
             if (serverState.term < bounds.terms()) {
-                localMove(MoveKind.ELAPSE, server, ServerTransitions.ELAPSE);
+                localMove(MoveKind.ELAPSE, server, 0);
             }
-            if (serverState.leaderHeard) {
-                localMove(MoveKind.SILENCE, server, ServerTransitions.SILENT);
+            if (serverState.hasHeardLeader()) {
+                localMove(MoveKind.SILENCE, server, 0);
             }
         }
         if (serverState.role != Standing.FOLLOWER
+                && !bounds.feature().hasReads()
                 && state.used(PackedState.HEARTBEATS) < bounds.heartbeats()) {
-            localMove(MoveKind.HEARTBEAT, server, ServerTransitions.HEARTBEAT);
+            localMove(MoveKind.HEARTBEAT, server, 0);
         }
         if (state.used(PackedState.CRASHES) < bounds.crashes()) {
             for (int way = 0; way < serverState.crashOutcomeCount; way++) {
-                localMove(MoveKind.CRASH, server, ServerTransitions.CRASH + way);
+                localMove(MoveKind.CRASH, server, way);
+            }
+        }
+        if (serverState.isDownloading()) {
+            localMove(MoveKind.INSTALL, server, 0);
+        }
+        if (bounds.feature() == ModelFeature.FAILOVER
+                && !serverState.isLeader()
+                && serverState.term < bounds.terms()) {
+            localMove(MoveKind.CLOSE, server, 0);
+            localMove(MoveKind.FAILOVER, server, 0);
+        }
+        if (state.used(PackedState.REQUESTS) < bounds.requests()) {
+            requestMoves(server, serverState);
+        }
+    }
+
+    private void requestMoves(int server, ServerState serverState) {
+        int committed = histories.value(state.history()).committed.length;
+        int ticket = ReadTicket.of(state.used(PackedState.REQUESTS), committed);
+        switch (bounds.feature()) {
+            case REPLICATION, READMISSION -> {}
+            case MEMBERSHIP -> {
+                for (int set = 1; set < 1 << bounds.servers() && serverState.isLeader(); set++) {
+                    localMove(MoveKind.CHANGE, server, set << 1);
+                }
+            }
+            case SNAPSHOT -> {
+                // A snapshot must not become durable before the term of its entries.
+                if (!serverState.canSave) {
+                    localMove(MoveKind.COMPACT, server, 0);
+                }
+            }
+            case REPAIR -> {
+                if (serverState.isDamaged()) {
+                    localMove(MoveKind.RETRY, server, 0);
+                } else if (state.used(PackedState.REQUESTS) == 0
+                        && serverState.applied < serverState.log.length) {
+                    localMove(MoveKind.DAMAGE, server, 0);
+                }
+            }
+            case READ -> localMove(MoveKind.READ, server, ticket);
+            case FAILOVER -> {
+                if (serverState.isLeader()) {
+                    localMove(MoveKind.READ, server, ticket);
+                    localMove(MoveKind.LEASE_READ, server, ticket);
+                }
             }
         }
     }
@@ -107,34 +169,35 @@ final class MoveGenerator {
             latest = Math.max(latest, servers.states.value(state.serverState(other)).disk.term());
         }
         for (int term = (int) serverState.term + 1; term <= latest; term++) {
-            localMove(MoveKind.HEARSAY, server, ServerTransitions.HEARSAY + term);
+            localMove(MoveKind.HEARSAY, server, term);
         }
     }
 
     private void leaderMoves(int server) {
         // In the last term, a leader that stays can do everything that one that steps down can.
         if (bounds.servers() > 1
+                && bounds.feature().hasElectionTimeouts()
                 && servers.states.value(state.serverState(server)).term < bounds.terms()) {
-            localMove(MoveKind.STEP_DOWN, server, ServerTransitions.QUORUM_SILENT);
+            localMove(MoveKind.STEP_DOWN, server, 0);
         }
         int proposed = state.used(PackedState.ENTRIES);
         if (proposed < bounds.entries()) {
-            localMove(MoveKind.PROPOSE, server, ServerTransitions.PROPOSE + proposed);
+            localMove(MoveKind.PROPOSE, server, proposed + 1);
         }
         for (int peer = 1; peer <= bounds.servers(); peer++) {
             if (state.isBroken(server, peer)) {
-                localMove(MoveKind.LOST, server, ServerTransitions.LOST + peer);
+                localMove(MoveKind.LOST, server, peer);
             }
         }
     }
 
-    private void localMove(MoveKind kind, int server, int event) {
-        tryMove(kind, server, event, -1);
+    private void localMove(MoveKind kind, int server, int argument) {
+        tryMove(kind, server, kind.event(argument), -1);
     }
 
     private void messageMoves(int number) {
         ModelMessage message = servers.messages.value(number);
-        int event = ServerTransitions.MESSAGE + number;
+        int event = MoveKind.DELIVER.event(number);
         tryMove(MoveKind.DELIVER, message.to(), event, number);
         boolean redeliverable = reductions.votes() && isAboutVotes(number);
         if (!redeliverable && state.used(PackedState.DUPLICATES) < bounds.duplicates()) {
@@ -154,11 +217,15 @@ final class MoveGenerator {
         if (effect.idle() && reductions.idle() && kind != MoveKind.CRASH && kind != MoveKind.LOST) {
             return;
         }
+        if (servers.states.value(effect.next()).term > bounds.terms()) {
+            return; // A sole voter and a removed leader's successor campaign without a timeout.
+        }
         if (reductions.prompt() && canDefer(kind, state.serverState(server), event, effect)) {
             return;
         }
         move.set(kind, server, event, message < 0 ? 0 : servers.messages.value(message).from());
-        move.rank = message < 0 ? event : ServerTransitions.MESSAGE + servers.content(message);
+        move.rank =
+                message < 0 ? kind.event() : MoveKind.DELIVER.event(1 + servers.content(message));
         move.ordinal++;
         if (reductions.independence() && move.isRedundantAfter(last)) {
             return;
@@ -200,9 +267,9 @@ final class MoveGenerator {
                 || !servers.states.value(serverState).canSave) {
             return false;
         }
-        InternedTransition saved = servers.effect(serverState, ServerTransitions.SAVE);
+        InternedTransition saved = servers.effect(serverState, MoveKind.SAVE.event());
         InternedTransition late = servers.effect(saved.next(), event);
-        InternedTransition early = servers.effect(effect.next(), ServerTransitions.SAVE);
+        InternedTransition early = servers.effect(effect.next(), MoveKind.SAVE.event());
         return late.next() == early.next()
                 && late.violation() == null
                 && early.violation() == null
@@ -231,7 +298,7 @@ final class MoveGenerator {
         if (!running || (reductions.idle() && state.isBroken(message.from(), message.to()))) {
             return;
         }
-        move.set(MoveKind.DROP, message.from(), ServerTransitions.MESSAGE + number, message.from());
+        move.set(MoveKind.DROP, message.from(), MoveKind.DELIVER.event(number), message.from());
         move.ordinal++;
         next.set(state);
         next.removeMessage(number);
@@ -241,13 +308,15 @@ final class MoveGenerator {
         running =
                 visitor.visit(
                         move,
-                        new InternedTransition(serverState, new int[0], false, null, null),
+                        new InternedTransition(
+                                serverState, new int[0], false, Set.of(), null, null),
                         next);
     }
 
     private void countAgainstBounds(MoveKind kind, int message) {
         switch (kind) {
             case PROPOSE -> next.use(PackedState.ENTRIES);
+            case CHANGE, COMPACT, READ, LEASE_READ, DAMAGE, RETRY -> next.use(PackedState.REQUESTS);
             case CRASH -> next.use(PackedState.CRASHES);
             case DUPLICATE -> next.use(PackedState.DUPLICATES);
             default -> {}
@@ -270,7 +339,7 @@ final class MoveGenerator {
     private void updateConnections(
             MoveKind kind, int server, int event, InternedTransition effect) {
         if (kind == MoveKind.LOST) {
-            next.clearBroken(server, event - ServerTransitions.LOST);
+            next.clearBroken(server, MoveKind.argument(event));
         }
         if (kind == MoveKind.CRASH) {
             for (int other = 1; other <= bounds.servers(); other++) {
@@ -305,11 +374,18 @@ final class MoveGenerator {
         int kept = next.messagesStart();
         for (int i = kept; i < next.size; i++) {
             int number = next.numbers[i];
-            if (!(full && isHeartbeat(number)) && !(reductions.dead() && isDead(number, server))) {
+            boolean lost = isHeartbeat(number) && (full || isBesideReads(number));
+            if (!lost && !(reductions.dead() && isDead(number, server))) {
                 next.numbers[kept++] = number;
             }
         }
         next.size = kept;
+    }
+
+    private boolean isBesideReads(int heartbeat) {
+        return bounds.feature().hasReads()
+                && !(servers.messages.value(heartbeat).message() instanceof Message.Heartbeat beat
+                        && beat.round() > 0);
     }
 
     private boolean isDead(int number, int server) {

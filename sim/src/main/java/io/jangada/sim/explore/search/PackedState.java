@@ -17,6 +17,7 @@ final class PackedState {
     static final int DUPLICATES = 2;
     static final int DROPS = 3;
     static final int HEARTBEATS = 4;
+    static final int REQUESTS = 5;
 
     final int servers;
     int[] numbers;

@@ -4,6 +4,7 @@ import io.jangada.raft.Standing;
 import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ClusterModelState;
 import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.ServerState;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import java.util.List;
 
 /**
  * Checks that a state is not a dead end: once faults stop, a leader is elected, it has every
- * committed entry, and all servers commit its whole log. Runs one fixed, fair continuation in which
+ * committed entry, and all members apply its whole log. Runs one fixed, fair continuation in which
  * every write becomes durable, every message arrives and the servers time out in turn.
  */
 final class RecoveryCheck {
@@ -62,7 +63,7 @@ final class RecoveryCheck {
         for (int server = 1; server <= count; server++) {
             for (int peer = 1; peer <= count; peer++) {
                 if (state.isBroken(server, peer)) {
-                    applyEvent(server, ServerTransitions.LOST + peer);
+                    applyEvent(server, MoveKind.LOST.event(peer));
                 }
             }
             persistAll(server);
@@ -83,7 +84,10 @@ final class RecoveryCheck {
     private void heartbeats() {
         for (int server = 1; server <= count && failure == null; server++) {
             if (server(server).isLeader()) {
-                applyEvent(server, ServerTransitions.HEARTBEAT);
+                applyEvent(server, MoveKind.HEARTBEAT.event());
+            }
+            if (server(server).isDamaged()) {
+                applyEvent(server, MoveKind.RETRY.event());
             }
         }
         deliverAll();
@@ -91,10 +95,10 @@ final class RecoveryCheck {
 
     private void timeOut(int candidate) {
         for (int server = 1; server <= count && failure == null; server++) {
-            applyEvent(server, ServerTransitions.SILENT);
+            applyEvent(server, MoveKind.SILENCE.event());
         }
         if (failure == null && !server(candidate).isLeader()) {
-            applyEvent(candidate, ServerTransitions.ELAPSE);
+            applyEvent(candidate, MoveKind.ELAPSE.event());
         }
         deliverAll();
     }
@@ -105,7 +109,7 @@ final class RecoveryCheck {
             if (message == null) {
                 return;
             }
-            applyEvent(servers.messages.value(message).to(), ServerTransitions.MESSAGE + message);
+            applyEvent(servers.messages.value(message).to(), MoveKind.DELIVER.event(message));
         }
         fail("the servers never stop exchanging messages");
     }
@@ -119,9 +123,10 @@ final class RecoveryCheck {
         while (failure == null && !server(server).disk.pending().isEmpty()) {
             step(
                     server,
-                    server(server).disk.canSave()
-                            ? ServerTransitions.SAVE
-                            : ServerTransitions.FORCE);
+                    server(server).disk.canSave() ? MoveKind.SAVE.event() : MoveKind.FORCE.event());
+        }
+        if (failure == null && server(server).isDownloading()) {
+            applyEvent(server, MoveKind.INSTALL.event());
         }
     }
 
@@ -173,11 +178,11 @@ final class RecoveryCheck {
             ServerState each = server(server);
             boolean same =
                     each.term == leader.term
-                            && each.commit == leader.log.length
+                            && each.applied == leader.log.length
                             && each.log.length == leader.log.length
                             && ClusterModelState.isPrefix(
                                     leader.log, leader.log.length, each.disk.log());
-            if (!same) {
+            if (!same && leader.members().contains(server)) {
                 return false;
             }
         }

@@ -1,5 +1,7 @@
 package io.jangada.sim.explore.search;
 
+import io.jangada.sim.explore.model.MoveKind;
+
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
@@ -9,7 +11,6 @@ import java.util.Arrays;
  */
 final class SearchFrontier {
     private static final int BLOCK = 1 << 20;
-    private static final MoveKind[] KINDS = MoveKind.values();
 
     private final ArrayDeque<byte[]> blocks = new ArrayDeque<>();
     private byte[] head = {};
@@ -20,12 +21,6 @@ final class SearchFrontier {
 
     long count() {
         return count;
-    }
-
-    /** The bytes do not outlive the run, so the ordinal is a safe encoding. */
-    @SuppressWarnings("EnumOrdinal")
-    private static int ordinalOf(MoveKind kind) {
-        return kind.ordinal();
     }
 
     /**
@@ -47,7 +42,7 @@ final class SearchFrontier {
             writeVarint(state.numbers[i] - before);
             before = state.numbers[i];
         }
-        writeVarint(ordinalOf(move.kind));
+        writeVarint(move.kind.event());
         writeVarint(names[move.server]);
         writeVarint(names[move.from]);
         writeVarint(move.rank);
@@ -79,7 +74,7 @@ final class SearchFrontier {
             before += readVarint();
             state.numbers[i] = before;
         }
-        move.set(KINDS[readVarint()], readVarint(), 0, readVarint());
+        move.set(MoveKind.of(readVarint()), readVarint(), 0, readVarint());
         move.rank = readVarint();
         count--;
     }

@@ -2,19 +2,27 @@ package io.jangada.sim.explore.invariant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raft.Members;
 import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.sim.explore.model.ClusterModelState;
 import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.ModelDisk;
+import io.jangada.sim.explore.model.ModelMembers;
 import io.jangada.sim.explore.model.ModelMessage;
 import io.jangada.sim.explore.model.PackedEntry;
+import io.jangada.sim.explore.model.ReadTicket;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * Checks that each invariant accepts a correct state or transition and rejects an incorrect one.
@@ -190,6 +198,55 @@ final class ModelInvariantTest {
                 .isEqualTo("server 1 stops: two leaders");
     }
 
+    @Test
+    void i13DetectsMislabelledSnapshot() {
+        SnapshotLabelInvariant rule = new SnapshotLabelInvariant();
+        assertThat(rule.check(offering(1, 1))).isNull();
+        assertThat(rule.check(offering(1, 2))).contains("does not match");
+        assertThat(rule.check(offering(2, 2))).as("uncommitted").contains("does not match");
+    }
+
+    private static ServerTransition offering(long index, long term) {
+        ServerState sender = leading(1, 2, 1, NOOP, NEWER);
+        Members members = Members.of(new ServerId(1), new ServerId(2), new ServerId(3));
+        Message offer = new Message.InstallSnapshot(2, new Snapshot(index, term, members));
+        return new ServerTransition(
+                sender, sender, false, List.of(new ModelMessage(1, 2, offer)), null);
+    }
+
+    @Test
+    void i14DetectsEarlyAndDisjointChanges() {
+        MembershipInvariant rule = new MembershipInvariant();
+        long two = PackedEntry.withMembers(ONE, new ModelMembers(0b110, 0, 0));
+        long one = PackedEntry.withMembers(ONE, new ModelMembers(0b010, 0, 0));
+        ServerState before = leader(1, 1, NOOP);
+        assertThat(rule.check(turn(before, leading(1, 1, 2, NOOP, two, one)))).isNull();
+        assertThat(rule.check(turn(before, leading(1, 1, 1, NOOP, two, one)))).contains("early");
+        assertThat(rule.check(turn(before, leading(1, 1, 0, NOOP, two)))).contains("early");
+        assertThat(rule.check(turn(before, leading(1, 1, 1, NOOP, one)))).contains("disjoint");
+    }
+
+    @Test
+    void i18DetectsStaleRead() {
+        FreshReadInvariant rule = new FreshReadInvariant();
+        assertThat(rule.check(reading(2, 2))).isNull();
+        assertThat(rule.check(reading(2, 1))).contains("at index 1, but 2 was committed");
+    }
+
+    private static ServerTransition reading(int committed, long readIndex) {
+        var read = new Output.ReadReady(ReadTicket.of(1, committed), readIndex);
+        return new ServerTransition(
+                follower(1), follower(1), false, List.of(), List.of(read), Set.of(), null);
+    }
+
+    @Test
+    void b1DetectsVoteBeforeCatchingUp() {
+        ReadmissionInvariant rule = new ReadmissionInvariant();
+        assertThat(rule.check(turn(follower(3), local(3, 2, 2, disk(2, 2, NOOP, ONE))))).isNull();
+        assertThat(rule.check(turn(follower(3), local(3, 2, 2, disk(2, 2, NOOP)))))
+                .contains("votes");
+    }
+
     // Builders of states and transitions.
 
     private static HistoryVariables empty() {
@@ -220,7 +277,7 @@ final class ModelInvariantTest {
     }
 
     private static ModelDisk disk(long term, int vote, long... log) {
-        return new ModelDisk(term, vote, log, List.of());
+        return new ModelDisk(term, vote, log, PackedEntry.NONE, List.of());
     }
 
     private static ServerState follower(int self) {
@@ -262,6 +319,15 @@ final class ModelInvariantTest {
             boolean leads,
             ModelDisk disk) {
         Standing standing = leads ? Standing.LEADER : Standing.FOLLOWER;
-        return new ServerState(self, term, vote, standing, log, commit, applied, disk);
+        return new ServerState(
+                ModelBounds.parse("feature=readmission"),
+                self,
+                term,
+                vote,
+                standing,
+                log,
+                commit,
+                applied,
+                disk);
     }
 }

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.sim.explore.ModelCheckerEntryPoint;
 import io.jangada.sim.explore.ModelSizes;
+import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ClusterModelState;
+import io.jangada.sim.explore.model.HistoryVariables;
 import io.jangada.sim.explore.model.ModelBounds;
+import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.PackedEntry;
+import io.jangada.sim.explore.model.Reductions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,7 +37,15 @@ final class ModelCheckerTest {
                 "servers=1 terms=2 entries=2 crashes=2",
                 "servers=3 terms=1 entries=1",
                 "servers=2 terms=2 entries=1 crashes=1",
-                "servers=3 terms=2 entries=0",
+                "servers=3 terms=2 entries=0 crashes=1",
+                "feature=membership terms=2 crashes=1 requests=1",
+                "feature=snapshot crashes=1 requests=1",
+                "feature=snapshot entries=1 requests=1",
+                "feature=read terms=2 heartbeats=1 requests=1",
+                "feature=failover terms=2 heartbeats=1 requests=2",
+                "feature=readmission terms=2 heartbeats=1",
+                "feature=repair entries=1 requests=2",
+                "feature=repair terms=2 requests=1",
             })
     void stateCountMatchesRecordedOne(String text) {
         ModelBounds bounds = ModelBounds.parse(text);
@@ -67,6 +80,11 @@ final class ModelCheckerTest {
     void independenceReductionLosesNoState() {
         for (String text :
                 new String[] {
+                    "feature=membership terms=2 requests=1",
+                    "feature=snapshot crashes=1 requests=1",
+                    "feature=read entries=1 heartbeats=1 requests=1",
+                    "feature=failover terms=2 heartbeats=1 requests=1",
+                    "feature=repair entries=1 requests=2",
                     "servers=3 terms=1 entries=1 duplicates=1",
                     "servers=2 terms=2 entries=1 crashes=1"
                 }) {
@@ -91,6 +109,46 @@ final class ModelCheckerTest {
         Set<String> whole = results(bounds, few);
         assertThat(whole).hasSizeGreaterThan(10);
         assertThat(reduced).containsAll(whole);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "feature=membership requests=1",
+                "feature=snapshot requests=1",
+                "feature=repair entries=1 requests=1"
+            })
+    void reductionsLoseNoServerStatesOfFeature(String text) {
+        ModelBounds bounds = ModelBounds.parse(text);
+        Reductions few = Reductions.ALL.without("dead").without("idle").without("prompt");
+        assertThat(results(bounds, Reductions.ALL))
+                .hasSizeGreaterThan(2)
+                .containsAll(results(bounds, few));
+    }
+
+    @Test
+    void listsMovesOfFeatureWithResultingStates() {
+        ModelBounds bounds = ModelBounds.parse("feature=read terms=2");
+        Reductions reductions = Reductions.ALL.soundFor(bounds.feature());
+        List<int[]> identity = IdPermutations.identityOnly(3);
+        var servers = new ServerTransitions(reductions, identity);
+        var histories =
+                new InternTable<>(HistoryVariables::key, HistoryVariables::renamed, identity);
+        var builder =
+                new CounterexampleBuilder(
+                        new MoveGenerator(bounds, reductions, servers, histories),
+                        servers,
+                        new SymmetryReduction(3, servers, histories, identity),
+                        bounds,
+                        reductions);
+        builder.replay(new int[] {1}, 1, List.of());
+        assertThat(String.join("\n", builder.format(new ModelViolation("I18", ""))))
+                .containsSubsequence(
+                        "1 LEADER term 1",
+                        "STEP_DOWN at 1",
+                        "1 FOLLOWER",
+                        "ELAPSE at 1",
+                        "1 CANDIDATE term 2");
     }
 
     @Test
@@ -178,6 +236,7 @@ final class ModelCheckerTest {
         assertThat(outcome.violatedInvariant()).as("%s", outcome).isNull();
         assertThat(outcome.exhausted()).isTrue();
         assertThat(outcome.missingMoveKinds(bounds, reductions)).isEmpty();
+        assertThat(outcome.missedGoals()).isEmpty();
         assertThat(outcome.recoveryChecks()).isPositive();
     }
 }

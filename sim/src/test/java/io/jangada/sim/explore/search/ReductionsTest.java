@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.Message;
 import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.ModelMessage;
+import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
 
@@ -45,7 +47,7 @@ final class ReductionsTest {
             }
             ServerTransition turn =
                     servers.transition(
-                            servers.states.value(pair[0]), ServerTransitions.MESSAGE + pair[1]);
+                            servers.states.value(pair[0]), MoveKind.DELIVER.event(pair[1]));
             for (int[] names : renamings.subList(1, 6)) {
                 ServerTransition renamed = renamed(servers, pair[0], pair[1], names);
                 assertThat(renamed.after().key()).isEqualTo(turn.after().renamed(names).key());
@@ -60,7 +62,7 @@ final class ReductionsTest {
             ServerTransitions servers, int local, int letter, int[] names) {
         int twin = servers.messages.intern(servers.messages.value(letter).renamed(names));
         return servers.transition(
-                servers.states.value(local).renamed(names), ServerTransitions.MESSAGE + twin);
+                servers.states.value(local).renamed(names), MoveKind.DELIVER.event(twin));
     }
 
     private static Set<ModelMessage> renamed(List<ModelMessage> letters, int[] names) {
@@ -79,7 +81,7 @@ final class ReductionsTest {
             ModelMessage letter = servers.messages.value(pair[1]);
             ServerState to = servers.states.value(pair[0]);
             if (isReply(letter) && dead.isDead(letter, to, to)) {
-                assertThat(servers.effect(pair[0], ServerTransitions.MESSAGE + pair[1]).idle())
+                assertThat(servers.effect(pair[0], MoveKind.DELIVER.event(pair[1])).idle())
                         .as("%s at %s", letter, to)
                         .isTrue();
                 found++;
@@ -123,7 +125,7 @@ final class ReductionsTest {
         ServerTransitions servers = explored(Reductions.ALL);
         int tried = 0;
         for (int[] pair : pairs(servers)) {
-            int event = ServerTransitions.MESSAGE + pair[1];
+            int event = MoveKind.DELIVER.event(pair[1]);
             InternedTransition early = servers.effect(pair[0], event);
             if (servers.states.value(pair[0]).canSave && early.violation() == null) {
                 assertThat(early.sent()).isEmpty();
@@ -136,9 +138,9 @@ final class ReductionsTest {
 
     private static void assertCommutes(
             ServerTransitions servers, int local, int event, InternedTransition early) {
-        InternedTransition saved = servers.effect(local, ServerTransitions.SAVE);
+        InternedTransition saved = servers.effect(local, MoveKind.SAVE.event());
         InternedTransition late = servers.effect(saved.next(), event);
-        InternedTransition then = servers.effect(early.next(), ServerTransitions.SAVE);
+        InternedTransition then = servers.effect(early.next(), MoveKind.SAVE.event());
         Set<Integer> sent = new HashSet<>();
         Arrays.stream(saved.sent()).forEach(sent::add);
         Arrays.stream(late.sent()).forEach(sent::add);

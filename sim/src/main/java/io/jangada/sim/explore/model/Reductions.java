@@ -1,4 +1,4 @@
-package io.jangada.sim.explore.search;
+package io.jangada.sim.explore.model;
 
 import java.util.List;
 
@@ -42,6 +42,17 @@ public record Reductions(
                     "hearsay",
                     "votes",
                     "prompt");
+
+    /** Returns those of these reductions whose assumptions hold for {@code feature}. */
+    public Reductions soundFor(ModelFeature feature) {
+        return switch (feature) {
+            case REPLICATION -> this;
+            // A lease relies on leader stickiness.
+            case FAILOVER -> without("symmetry").without("silence");
+            // The servers begin with different parts, and some rules break ties by id.
+            default -> without("symmetry");
+        };
+    }
 
     /** Returns these reductions without the named one. */
     public Reductions without(String name) {
