@@ -85,7 +85,7 @@
     <test.tier>4</test.tier>
     <!-- The timeout of one test. JUnit interrupts a test that hangs and reports its stack trace. -->
     <one.test.seconds.max>600</one.test.seconds.max>
-    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- The timeout of all tests of one module, excluding end-to-end tests. -->
     <test.seconds.max>1800</test.seconds.max>
     <undocumented.packages>*.internal,*.internal.*,*.cli,*.cli.*</undocumented.packages>

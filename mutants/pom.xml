@@ -14,6 +14,8 @@
   <properties>
     <!-- Two seeds at a time, as in sim. -->
     <test.heap>2g</test.heap>
+    <!-- Each mutant loads the code anew, so optimizing it never pays. -->
+    <test.tier>1</test.tier>
     <!-- One test runs all mutants. -->
     <one.test.seconds.max>3600</one.test.seconds.max>
     <!-- This module has only tests, and javac would warn about the missing directory of main classes. -->

@@ -107,7 +107,8 @@ public final class MutantRunner {
             String what = (mutant.engine().keyword() + " " + mutant.argument()).strip();
             if (taken > 0) {
                 runs.putIfAbsent(what, mutant);
-                seeds.merge(what, (int) taken, Math::max);
+                seeds.merge(
+                        what, diedOfKnownSeed(mutant, rows.get(i)) ? 0 : (int) taken, Math::max);
                 known.computeIfAbsent(what, ignored -> new TreeSet<>()).addAll(knownSeeds(mutant));
             }
         }
@@ -146,6 +147,14 @@ public final class MutantRunner {
             });
         }
         return pieces;
+    }
+
+    private boolean diedOfKnownSeed(Mutant mutant, MutantResult row) {
+        return !knownSeeds(mutant).isEmpty()
+                && row.verdict()
+                        instanceof
+                        MutantVerdict.Killed(var invariant, var output, var seeds, var nanos)
+                && output.startsWith(invariant + " seed " + mutant.seed() + ":");
     }
 
     private List<Long> knownSeeds(Mutant mutant) {

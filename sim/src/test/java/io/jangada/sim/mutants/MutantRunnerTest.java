@@ -67,8 +67,11 @@ class MutantRunnerTest {
                 FakeRepository.mutant(MutantEngine.SIM, "calm", 77, FakeRepository.limit("4"));
         MutantRunner.SearchLimits limits =
                 new MutantRunner.SearchLimits(1, 100, 1_000_000_000L, true);
-        assertThat(run(limits, mutant).getFirst().verdict())
-                .isEqualTo(new MutantVerdict.Killed("I8", "I8 seed 77: the limit is 4", 1, 0));
+        assertThat(run(limits, mutant))
+                .extracting(MutantResult::verdict)
+                .containsExactly(
+                        new MutantVerdict.Killed("I8", "I8 seed 77: the limit is 4", 1, 0),
+                        new MutantVerdict.Survived(1, 0));
         Mutant moved =
                 FakeRepository.mutant(MutantEngine.SIM, "calm", 2, FakeRepository.limit("4"));
         assertThat(run(limits, moved).getFirst().verdict())
