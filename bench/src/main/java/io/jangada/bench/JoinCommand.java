@@ -1,6 +1,6 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.JoinBench;
 
@@ -39,7 +39,7 @@ final class JoinCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         JoinBench bench = new JoinBench(mebibytes);
         StringBuilder table = new StringBuilder(JoinBench.JoinResult.header());
-        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
+        for (ServerProduct product : ServerProduct.COMPARED) {
             Path run = folder.create();
             table.append(bench.run(product, run).line());
             RunDirectory.delete(run);

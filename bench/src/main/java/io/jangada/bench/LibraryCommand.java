@@ -53,7 +53,7 @@ final class LibraryCommand implements Callable<Integer> {
     @Nullable Path json;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         Path run = folder.create();
         List<LibraryReport.InFlightResult> rows = new LibraryBench(seconds, warmUp).run(run);
         System.out.print(LibraryReport.table(rows));

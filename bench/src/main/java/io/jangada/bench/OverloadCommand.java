@@ -1,6 +1,6 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.OverloadBench;
 import io.jangada.bench.scenario.OverloadResult;
@@ -52,8 +52,8 @@ final class OverloadCommand implements Callable<Integer> {
         Path run = folder.create();
         OverloadBench bench = new OverloadBench(seconds, times, 1);
         StringBuilder table = new StringBuilder(OverloadResult.header());
-        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
-            if (product == ProcessCluster.ServerProduct.JANGADA || !withoutEtcd) {
+        for (ServerProduct product : ServerProduct.COMPARED) {
+            if (product == ServerProduct.JANGADA || !withoutEtcd) {
                 table.append(bench.run(product, run).table());
             }
         }

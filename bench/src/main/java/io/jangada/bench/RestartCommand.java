@@ -1,6 +1,6 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.RestartBench;
 
@@ -44,7 +44,7 @@ final class RestartCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         RestartBench bench = new RestartBench(mebibytes, times);
         StringBuilder table = new StringBuilder(RestartBench.RestartResult.header());
-        for (ProcessCluster.ServerProduct product : ProcessCluster.ServerProduct.COMPARED) {
+        for (ServerProduct product : ServerProduct.COMPARED) {
             Path run = folder.create();
             bench.run(product, run).forEach(row -> table.append(row.line()));
             RunDirectory.delete(run);

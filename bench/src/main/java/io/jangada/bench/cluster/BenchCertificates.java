@@ -15,16 +15,15 @@ public record BenchCertificates(Path directory) {
     /** Creates the files with {@code jangada certificates}. */
     public static BenchCertificates create(Path directory)
             throws IOException, InterruptedException {
-        String _ =
-                ExternalCommands.run(
-                        List.of(
-                                ProcessCluster.launcher(),
-                                "certificates",
-                                directory.toString(),
-                                "--member",
-                                MEMBER,
-                                "--client",
-                                CLIENT));
+        ExternalCommands.run(
+                List.of(
+                        ProcessCluster.launcher(),
+                        "certificates",
+                        directory.toString(),
+                        "--member",
+                        MEMBER,
+                        "--client",
+                        CLIENT));
         return new BenchCertificates(directory);
     }
 

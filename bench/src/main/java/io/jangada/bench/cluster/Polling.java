@@ -47,17 +47,16 @@ public final class Polling {
             long timeoutSeconds,
             AtomicReference<@Nullable String> failure,
             BooleanSupplier done) {
-        var _ =
-                until(
-                        product + ": " + failureMessage,
-                        timeoutSeconds,
-                        () -> {
-                            boolean isDone = done.getAsBoolean();
-                            String failed = failure.get();
-                            if (failed != null) {
-                                throw new IllegalStateException(product + ": " + failed);
-                            }
-                            return isDone ? Optional.of(true) : Optional.empty();
-                        });
+        until(
+                product + ": " + failureMessage,
+                timeoutSeconds,
+                () -> {
+                    boolean isDone = done.getAsBoolean();
+                    String failed = failure.get();
+                    if (failed != null) {
+                        throw new IllegalStateException(product + ": " + failed);
+                    }
+                    return isDone ? Optional.of(true) : Optional.empty();
+                });
     }
 }

@@ -15,7 +15,6 @@ import io.jangada.api.etcdserverpb.MemberPromoteRequest;
 import io.jangada.api.etcdserverpb.MoveLeaderRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -183,32 +183,18 @@ public final class ProcessCluster implements AutoCloseable {
     private void addMember(int i) throws IOException {
         dataDirectories.add(directory.resolve(product.label + i));
         processes.add(launch(i));
-        control.add(channel(clientPorts.get(i)));
+        control.add(connect(i));
     }
 
     private Process launch(int i) throws IOException {
         List<String> command = new ArrayList<>(limits.wrapper);
         command.addAll(product.command());
-        command.addAll(
-                List.of(
-                        "--name",
-                        "m" + i,
-                        "--data-dir",
-                        dataDirectories.get(i).toString(),
-                        "--listen-client-urls",
-                        url(clientPorts.get(i)),
-                        "--advertise-client-urls",
-                        url(clientPorts.get(i)),
-                        "--listen-peer-urls",
-                        url(peerPorts.get(i)),
-                        "--initial-advertise-peer-urls",
-                        url(peerPorts.get(i)),
-                        "--initial-cluster",
-                        initialCluster(),
-                        "--initial-cluster-state",
-                        i < founders ? "new" : "existing",
-                        "--quota-backend-bytes",
-                        Long.toString(64L << 30)));
+        command.addAll(identityFlags(i));
+        command.add("--listen-client-urls=" + clientUrl(i));
+        command.add("--advertise-client-urls=" + clientUrl(i));
+        command.add("--listen-peer-urls=" + url(peerPorts.get(i)));
+        command.add("--initial-cluster-state=" + (i < founders ? "new" : "existing"));
+        command.add("--quota-backend-bytes=" + (64L << 30));
         command.addAll(flags);
         File log = directory.resolve(product.label + i + ".log").toFile();
         ProcessBuilder builder =
@@ -218,7 +204,7 @@ public final class ProcessCluster implements AutoCloseable {
         useCurrentBuild(builder);
         if (!limits.heap.isEmpty()) {
             builder.environment()
-                    .merge("JANGADA_JAVA_OPTS", "-Xmx" + limits.heap, ProcessCluster::joinOptions);
+                    .merge("JANGADA_JAVA_OPTS", "-Xmx" + limits.heap, "%s %s"::formatted);
         }
         return builder.start();
     }
@@ -234,8 +220,8 @@ public final class ProcessCluster implements AutoCloseable {
         builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
     }
 
-    /** Returns the flags that tell {@code snapshot restore} where and as what the member runs. */
-    public List<String> restoreFlags(int index) {
+    /** Returns the flags that say where and as what a member runs, or is restored. */
+    public List<String> identityFlags(int index) {
         return List.of(
                 "--name=m" + index,
                 "--data-dir=" + dataDirectories.get(index),
@@ -250,10 +236,6 @@ public final class ProcessCluster implements AutoCloseable {
     /** Deletes the data directory of a stopped member. */
     public void deleteData(int index) throws IOException {
         RunDirectory.delete(dataDirectories.get(index));
-    }
-
-    private static String joinOptions(String first, String second) {
-        return first + " " + second;
     }
 
     private String initialCluster() {
@@ -280,29 +262,23 @@ public final class ProcessCluster implements AutoCloseable {
     public void terminate(int index) {
         Process process = processes.get(index);
         process.destroy();
-        var _ = process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+        process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
     }
 
     /** Transfers leadership to the next member. */
     public void moveLeader() {
         int leader = leader();
-        long target =
-                MaintenanceGrpc.newBlockingStub(control.get((leader + 1) % size()))
-                        .withDeadlineAfter(10, TimeUnit.SECONDS)
-                        .status(StatusRequest.getDefaultInstance())
-                        .getHeader()
-                        .getMemberId();
-        var _ =
-                MaintenanceGrpc.newBlockingStub(control.get(leader))
-                        .withDeadlineAfter(10, TimeUnit.SECONDS)
-                        .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
+        long target = status((leader + 1) % size(), 10).getHeader().getMemberId();
+        MaintenanceGrpc.newBlockingStub(control.get(leader))
+                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
     }
 
     /** Restarts a stopped member on the same data directory and ports. */
     public void restart(int index) throws IOException {
         control.get(index).shutdownNow();
         processes.set(index, launch(index));
-        control.set(index, channel(clientPorts.get(index)));
+        control.set(index, connect(index));
     }
 
     /**
@@ -342,11 +318,10 @@ public final class ProcessCluster implements AutoCloseable {
     /** Waits until every member has a snapshot or a checkpoint and is not writing one. */
     public void awaitSnapshots() {
         for (Path data : dataDirectories) {
-            var _ =
-                    Polling.until(
-                            product.label + " wrote no snapshot",
-                            LONG_TIMEOUT_SECONDS,
-                            () -> hasSnapshot(data) ? Optional.of(true) : Optional.empty());
+            Polling.until(
+                    product.label + " wrote no snapshot",
+                    LONG_TIMEOUT_SECONDS,
+                    () -> hasSnapshot(data) ? Optional.of(true) : Optional.empty());
         }
     }
 
@@ -382,26 +357,14 @@ public final class ProcessCluster implements AutoCloseable {
         MemberAddRequest request =
                 MemberAddRequest.newBuilder().addPeerURLs(url(peer)).setIsLearner(true).build();
         ManagedChannel leader = control.get(leader());
-        long id =
+        // This fails until the members have been connected for five seconds.
+        var added =
                 Polling.until(
                         product.label + " added no learner",
-                        () -> {
-                            try {
-                                return Optional.of(
-                                        ClusterGrpc.newBlockingStub(leader)
-                                                .withDeadlineAfter(10, TimeUnit.SECONDS)
-                                                .memberAdd(request)
-                                                .getMember()
-                                                .getID());
-                            } catch (StatusRuntimeException unhealthy) {
-                                // This fails until the members have been connected for five
-                                // seconds.
-                                return Optional.empty();
-                            }
-                        });
+                        () -> attempt(() -> membership(leader).memberAdd(request)));
         peerPorts.add(peer);
         clientPorts.addAll(LoopbackPorts.free(1));
-        return id;
+        return added.getMember().getID();
     }
 
     /** Starts the process of the added learner and returns its index. */
@@ -413,31 +376,25 @@ public final class ProcessCluster implements AutoCloseable {
     /** Retries until the learner has been promoted to a voter. */
     public void promote(long id) {
         ManagedChannel leader = control.get(leader());
-        var _ =
-                Polling.until(
-                        product.label + " promoted no learner",
-                        LONG_TIMEOUT_SECONDS,
-                        () -> {
-                            try {
-                                return Optional.of(
-                                        ClusterGrpc.newBlockingStub(leader)
-                                                .withDeadlineAfter(10, TimeUnit.SECONDS)
-                                                .memberPromote(
-                                                        MemberPromoteRequest.newBuilder()
-                                                                .setID(id)
-                                                                .build()));
-                            } catch (StatusRuntimeException behind) {
-                                return Optional.empty();
-                            }
-                        });
+        MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
+        Polling.until(
+                product.label + " promoted no learner",
+                LONG_TIMEOUT_SECONDS,
+                () -> attempt(() -> membership(leader).memberPromote(request)));
     }
 
-    private ManagedChannel channel(int port) {
-        return channelBuilder(port).build();
+    private static ClusterGrpc.ClusterBlockingStub membership(ManagedChannel channel) {
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
-    private NettyChannelBuilder channelBuilder(int port) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", port, credentials);
+    private StatusResponse status(int index, long timeoutSeconds) {
+        return MaintenanceGrpc.newBlockingStub(control.get(index))
+                .withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS)
+                .status(StatusRequest.getDefaultInstance());
+    }
+
+    private NettyChannelBuilder channelBuilder(int index) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", clientPorts.get(index), credentials);
     }
 
     /**
@@ -445,12 +402,12 @@ public final class ProcessCluster implements AutoCloseable {
      * connected. The caller shuts it down.
      */
     public ManagedChannel connectForLoad(int index) {
-        return LoadChannels.connect(channelBuilder(clientPorts.get(index)));
+        return LoadChannels.connect(channelBuilder(index));
     }
 
     /** Opens a new connection to member {@code index}; the caller shuts it down. */
     public ManagedChannel connect(int index) {
-        return channel(clientPorts.get(index));
+        return channelBuilder(index).build();
     }
 
     /**
@@ -458,9 +415,7 @@ public final class ProcessCluster implements AutoCloseable {
      * server.
      */
     public ManagedChannel connectWithSmallWindow(int index) {
-        return channelBuilder(clientPorts.get(index))
-                .initialFlowControlWindow(SMALL_WINDOW_BYTES)
-                .build();
+        return channelBuilder(index).initialFlowControlWindow(SMALL_WINDOW_BYTES).build();
     }
 
     /** Returns the directories in which Jangada's members keep their log and snapshots. */
@@ -516,10 +471,7 @@ public final class ProcessCluster implements AutoCloseable {
     public Optional<Integer> findLeader() {
         for (int i = 0; i < control.size(); i++) {
             try {
-                StatusResponse status =
-                        MaintenanceGrpc.newBlockingStub(control.get(i))
-                                .withDeadlineAfter(5, TimeUnit.SECONDS)
-                                .status(StatusRequest.getDefaultInstance());
+                StatusResponse status = status(i, 5);
                 if (status.getLeader() == status.getHeader().getMemberId()) {
                     return Optional.of(i);
                 }
@@ -542,30 +494,23 @@ public final class ProcessCluster implements AutoCloseable {
 
     private void await(int index, RangeRequest request) {
         ManagedChannel channel = control.get(index);
-        var _ =
-                Polling.until(
-                        product.label + index + " served no read",
-                        LONG_TIMEOUT_SECONDS,
-                        () -> {
-                            if (!processes.get(index).isAlive()) {
-                                throw new IllegalStateException(
-                                        product.label
-                                                + index
-                                                + " has exited; see its log in "
-                                                + directory);
-                            }
-                            channel.resetConnectBackoff();
-                            return read(channel, request);
-                        });
+        Polling.until(
+                product.label + index + " served no read",
+                LONG_TIMEOUT_SECONDS,
+                () -> {
+                    if (!processes.get(index).isAlive()) {
+                        throw new IllegalStateException(
+                                product.label + index + " has exited; see its log in " + directory);
+                    }
+                    channel.resetConnectBackoff();
+                    var kv = KVGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.SECONDS);
+                    return attempt(() -> kv.range(request)).filter(read -> read.getKvsCount() > 0);
+                });
     }
 
-    private static Optional<RangeResponse> read(ManagedChannel channel, RangeRequest request) {
+    private static <T> Optional<T> attempt(Supplier<T> call) {
         try {
-            RangeResponse response =
-                    KVGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(1, TimeUnit.SECONDS)
-                            .range(request);
-            return response.getKvsCount() > 0 ? Optional.of(response) : Optional.empty();
+            return Optional.of(call.get());
         } catch (StatusRuntimeException notYet) {
             return Optional.empty();
         }

@@ -57,12 +57,8 @@ final class LibraryLoad {
         if (failed != null) {
             throw new IllegalStateException("a proposal failed: " + failed);
         }
-        return new LoadMeasurement(
-                latencies.getTotalCount(),
-                (System.nanoTime() - start) / 1e9,
-                (cpuNanos() - cpu) / 1000,
-                latencies.getValueAtPercentile(50) / 1000,
-                latencies.getValueAtPercentile(99) / 1000);
+        return LoadMeasurement.of(
+                latencies, (System.nanoTime() - start) / 1e9, (cpuNanos() - cpu) / 1000);
     }
 
     /** Returns the user and system time of this process so far, including GC and JIT. */

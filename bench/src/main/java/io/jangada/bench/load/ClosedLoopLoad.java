@@ -150,20 +150,14 @@ public final class ClosedLoopLoad {
         try {
             long cpu = cluster.cpuMicros();
             long start = System.nanoTime();
-            long end = start + (long) (seconds * 1e9);
+            Run run = new Run(start + (long) (seconds * 1e9), record, running);
             for (int i = 0; i < clients; i++) {
-                KVGrpc.KVStub stub = KVGrpc.newStub(channels.get(i % channels.size()));
+                ManagedChannel channel = channels.get(i % channels.size());
+                KVGrpc.KVStub stub = KVGrpc.newStub(channel);
                 switch (kind) {
-                    case PUT -> new PutLoop(stub, end, record, running).next();
-                    case GET -> new GetLoop(stub, end, record, running).next();
-                    case RENEW ->
-                            new KeepAliveLoop(
-                                            channels.get(i % channels.size()),
-                                            leases.get(i),
-                                            end,
-                                            record,
-                                            running)
-                                    .next();
+                    case PUT -> new PutLoop(stub, run).next();
+                    case GET -> new GetLoop(stub, run).next();
+                    case RENEW -> new KeepAliveLoop(channel, leases.get(i), run).next();
                     case WATCH ->
                             throw new IllegalArgumentException(
                                     "the watch workload is not a closed loop");
@@ -204,18 +198,17 @@ public final class ClosedLoopLoad {
         return channels;
     }
 
+    /** What the clients of one measurement share. */
+    private record Run(long endNanos, LongConsumer latencies, CountDownLatch running) {}
+
     /** One client: each response triggers the next request until the time is up. */
     private abstract class ClientLoop<T> implements StreamObserver<T> {
-        private final long end;
-        private final LongConsumer record;
-        private final CountDownLatch running;
+        private final Run run;
         private long sentNanos;
         int key;
 
-        private ClientLoop(long end, LongConsumer record, CountDownLatch running) {
-            this.end = end;
-            this.record = record;
-            this.running = running;
+        private ClientLoop(Run run) {
+            this.run = run;
         }
 
         abstract void send();
@@ -224,9 +217,9 @@ public final class ClosedLoopLoad {
 
         void next() {
             long now = System.nanoTime();
-            if (now >= end || failure.get() != null) {
+            if (now >= run.endNanos || failure.get() != null) {
                 stop();
-                running.countDown();
+                run.running.countDown();
                 return;
             }
             sentNanos = now;
@@ -237,12 +230,12 @@ public final class ClosedLoopLoad {
         @Override
         public void onError(Throwable failed) {
             failure.compareAndSet(null, failed);
-            running.countDown();
+            run.running.countDown();
         }
 
         @Override
         public void onCompleted() {
-            record.accept(System.nanoTime() - sentNanos);
+            run.latencies.accept(System.nanoTime() - sentNanos);
             next();
         }
     }
@@ -250,8 +243,8 @@ public final class ClosedLoopLoad {
     private final class PutLoop extends ClientLoop<PutResponse> {
         private final KVGrpc.KVStub stub;
 
-        private PutLoop(KVGrpc.KVStub stub, long end, LongConsumer record, CountDownLatch running) {
-            super(end, record, running);
+        private PutLoop(KVGrpc.KVStub stub, Run run) {
+            super(run);
             this.stub = stub;
         }
 
@@ -270,8 +263,8 @@ public final class ClosedLoopLoad {
     private final class GetLoop extends ClientLoop<RangeResponse> {
         private final KVGrpc.KVStub stub;
 
-        private GetLoop(KVGrpc.KVStub stub, long end, LongConsumer record, CountDownLatch running) {
-            super(end, record, running);
+        private GetLoop(KVGrpc.KVStub stub, Run run) {
+            super(run);
             this.stub = stub;
         }
 
@@ -296,13 +289,8 @@ public final class ClosedLoopLoad {
         private final StreamObserver<LeaseKeepAliveRequest> stream;
         private volatile boolean finished;
 
-        private KeepAliveLoop(
-                ManagedChannel channel,
-                long lease,
-                long end,
-                LongConsumer record,
-                CountDownLatch running) {
-            super(end, record, running);
+        private KeepAliveLoop(ManagedChannel channel, long lease, Run run) {
+            super(run);
             this.request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
             this.stream = LeaseGrpc.newStub(channel).leaseKeepAlive(this);
         }

@@ -7,12 +7,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.CompactionRequest;
-import io.jangada.api.etcdserverpb.CompactionResponse;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.bench.cluster.ProcessCluster;
@@ -127,12 +124,10 @@ public final class OpenLoopLoad implements AutoCloseable {
         for (int i = 0; i < PUTS; i++) {
             byte[] value = new byte[VALUE_BYTES];
             random.nextBytes(value);
-            all.addSuccess(
-                    RequestOp.newBuilder()
-                            .setRequestPut(
-                                    PutRequest.newBuilder()
-                                            .setKey(key(number, i))
-                                            .setValue(ByteString.copyFrom(value))));
+            all.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(key(number, i))
+                    .setValue(ByteString.copyFrom(value));
         }
         return all.build();
     }
@@ -146,7 +141,7 @@ public final class OpenLoopLoad implements AutoCloseable {
         private final AtomicLong inFlight = new AtomicLong();
         private final AtomicLong done = new AtomicLong();
         private final AtomicLong rejected = new AtomicLong();
-        private final ConcurrentHashMap<String, AtomicLong> failed = new ConcurrentHashMap<>();
+        private final ConcurrentHashMap<String, Long> failed = new ConcurrentHashMap<>();
         private final ConcurrentHistogram latencies =
                 new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
         private final Set<Long> terms = ConcurrentHashMap.newKeySet();
@@ -193,7 +188,7 @@ public final class OpenLoopLoad implements AutoCloseable {
             boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
             String what =
                     late ? "deadline exceeded" : status.getCode() + ": " + status.getDescription();
-            failed.computeIfAbsent(what, _ -> new AtomicLong()).incrementAndGet();
+            failed.merge(what, 1L, Long::sum);
         }
 
         RunCounts finish(long startNanos, long sent, long unsent) {
@@ -202,15 +197,14 @@ public final class OpenLoopLoad implements AutoCloseable {
             while (inFlight.get() > 0) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-            TreeMap<String, Long> others = new TreeMap<>();
-            failed.forEach((status, count) -> others.put(status, count.get()));
+
             return new RunCounts(
                     took,
                     sent,
                     unsent,
                     done.get(),
                     rejected.get(),
-                    others,
+                    new TreeMap<>(failed),
                     Set.copyOf(terms),
                     latencies.getValueAtPercentile(50) / 1000,
                     latencies.getValueAtPercentile(99) / 1000);
@@ -263,7 +257,7 @@ public final class OpenLoopLoad implements AutoCloseable {
         long revision = read(key(0, 0)).getHeader().getRevision();
         CompactionRequest compaction =
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
-        CompactionResponse _ = callWithRetry(kv -> kv.compact(compaction));
+        callWithRetry(kv -> kv.compact(compaction));
     }
 
     private RangeResponse read(ByteString key) {

@@ -170,10 +170,9 @@ public final class RetryingWriters implements AutoCloseable {
     /** Waits for {@code puts} further acknowledgements. */
     public void awaitMore(int puts) {
         long enough = pauses.count() + puts;
-        var _ =
-                Polling.until(
-                        cluster.product.label + " acknowledged too few puts",
-                        () -> pauses.count() >= enough ? Optional.of(true) : Optional.empty());
+        Polling.until(
+                cluster.product.label + " acknowledged too few puts",
+                () -> pauses.count() >= enough ? Optional.of(true) : Optional.empty());
     }
 
     /** Resets the reconnect backoff of all connections, after a member has returned. */

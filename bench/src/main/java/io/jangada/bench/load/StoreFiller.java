@@ -6,10 +6,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.bench.cluster.Polling;
@@ -65,10 +63,8 @@ public final class StoreFiller {
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
             for (long first = 0; first < keys; first += putsPerTxn) {
                 TxnRequest txn = transaction(first, Math.min(keys, first + putsPerTxn));
-                var _ =
-                        Polling.until(
-                                cluster.product.label + " accepted no write",
-                                () -> tryWrite(kv, txn));
+                Polling.until(
+                        cluster.product.label + " accepted no write", () -> tryWrite(kv, txn));
             }
         } finally {
             channel.shutdownNow();
@@ -139,12 +135,10 @@ public final class StoreFiller {
     private TxnRequest transaction(long first, long end) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (long number = first; number < end; number++) {
-            txn.addSuccess(
-                    RequestOp.newBuilder()
-                            .setRequestPut(
-                                    PutRequest.newBuilder()
-                                            .setKey(key(number))
-                                            .setValue(value(number))));
+            txn.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(key(number))
+                    .setValue(value(number));
         }
         return txn.build();
     }

@@ -11,7 +11,9 @@ public final class BenchOutput {
         System.err.println("bench: " + message);
     }
 
-    public static String formatNumber(String format, double value) {
-        return String.format(Locale.ROOT, format, value);
+    /** Formats results alike in every locale. */
+    @SuppressWarnings("AnnotateFormatMethod")
+    public static String format(String format, Object... values) {
+        return String.format(Locale.ROOT, format, values);
     }
 }

@@ -2,9 +2,7 @@ package io.jangada.bench.report;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * One metric of one workload for Jangada and its peer: a line of the table and a bar of the chart.
@@ -36,29 +34,20 @@ public record Figure(
     }
 
     public double ourMedian() {
-        return median(ours);
+        return Statistics.median(ours, Double::doubleValue);
     }
 
     public double theirMedian() {
-        return median(theirs);
-    }
-
-    private static double median(List<Double> values) {
-        return PairedMeasurements.median(values.stream().mapToDouble(value -> value).toArray());
+        return Statistics.median(theirs, Double::doubleValue);
     }
 
     /** Returns ours divided by theirs for each pair, in ascending order. */
     public double[] ratios() {
-        double[] ratios =
-                IntStream.range(0, ours.size())
-                        .mapToDouble(i -> ours.get(i) / theirs.get(i))
-                        .toArray();
-        Arrays.sort(ratios);
-        return ratios;
+        return new Paired<>(ours, theirs).ratios(Double::doubleValue);
     }
 
     public double ratio() {
-        return PairedMeasurements.median(ratios());
+        return Statistics.median(ratios());
     }
 
     public boolean missesTarget() {

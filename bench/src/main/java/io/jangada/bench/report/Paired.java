@@ -4,9 +4,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
-/** Results of Jangada and of its peer, paired by position. */
+/** Results of Jangada and of its peer, paired by position. There is at least one pair. */
 public record Paired<T>(List<T> ours, List<T> theirs) {
+    public Paired {
+        if (ours.isEmpty() || ours.size() != theirs.size()) {
+            throw new IllegalArgumentException(
+                    "both products need the same, positive number of measurements, got "
+                            + ours.size()
+                            + " and "
+                            + theirs.size());
+        }
+        ours = List.copyOf(ours);
+        theirs = List.copyOf(theirs);
+    }
+
     /** Takes one measurement of a product. */
     public interface Measurement<S, T> {
         T take(S subject) throws IOException, InterruptedException;
@@ -23,20 +37,41 @@ public record Paired<T>(List<T> ours, List<T> theirs) {
     public static <S, T> Paired<T> measure(
             int pairs, S ours, S theirs, Measurement<S, T> measurement)
             throws IOException, InterruptedException {
-        Paired<T> results = new Paired<>(new ArrayList<>(), new ArrayList<>());
+        List<T> ourResults = new ArrayList<>();
+        List<T> theirResults = new ArrayList<>();
         for (int i = 0; i < pairs; i++) {
             if (i % 2 == 0) {
-                results.ours.add(measurement.take(ours));
-                results.theirs.add(measurement.take(theirs));
+                ourResults.add(measurement.take(ours));
+                theirResults.add(measurement.take(theirs));
             } else {
-                results.theirs.add(measurement.take(theirs));
-                results.ours.add(measurement.take(ours));
+                theirResults.add(measurement.take(theirs));
+                ourResults.add(measurement.take(ours));
             }
         }
-        return results;
+        return new Paired<>(ourResults, theirResults);
     }
 
     public <R> Paired<R> map(Function<T, R> part) {
         return new Paired<>(ours.stream().map(part).toList(), theirs.stream().map(part).toList());
+    }
+
+    /** Returns ours divided by theirs for each pair, in ascending order. */
+    double[] ratios(ToDoubleFunction<T> figure) {
+        return IntStream.range(0, ours.size())
+                .mapToDouble(i ->
+                        figure.applyAsDouble(ours.get(i)) / figure.applyAsDouble(theirs.get(i)))
+                .sorted()
+                .toArray();
+    }
+
+    /** Returns the median of the pairs' ratios. */
+    public double ratio(ToDoubleFunction<T> figure) {
+        return Statistics.median(ratios(figure));
+    }
+
+    /** Formats the smallest and the largest ratio. */
+    public String range(ToDoubleFunction<T> figure) {
+        double[] ratios = ratios(figure);
+        return BenchOutput.format("%.2f..%.2f", ratios[0], ratios[ratios.length - 1]);
     }
 }

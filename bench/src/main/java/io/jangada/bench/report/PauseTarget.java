@@ -6,16 +6,16 @@ public final class PauseTarget {
 
     /** Formats one line of a report. All values are milliseconds. */
     public static String line(String cause, double[] ours, double[] etcds, int targetMillis) {
-        double longest = PairedMeasurements.percentile(100, ours);
-        return "%s: median pause %s ms, %s of etcd's; longest %s ms, target under %d ms: %s%n"
-                .formatted(
-                        cause,
-                        BenchOutput.formatNumber("%.0f", PairedMeasurements.median(ours)),
-                        BenchOutput.formatNumber(
-                                "%.2f",
-                                PairedMeasurements.median(ours) / PairedMeasurements.median(etcds)),
-                        BenchOutput.formatNumber("%.0f", longest),
-                        targetMillis,
-                        longest < targetMillis ? "met" : "MISSED");
+        double longest = Statistics.percentile(100, ours);
+        double median = Statistics.median(ours);
+        return BenchOutput.format(
+                "%s: median pause %.0f ms, %.2f of etcd's; longest %.0f ms, target under %d ms:"
+                        + " %s%n",
+                cause,
+                median,
+                median / Statistics.median(etcds),
+                longest,
+                targetMillis,
+                longest < targetMillis ? "met" : "MISSED");
     }
 }

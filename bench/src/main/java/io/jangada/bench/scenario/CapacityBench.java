@@ -31,12 +31,9 @@ public final class CapacityBench {
     public record Step(String name, double seconds, long peakBytes, long diskBytes) {
         @Override
         public String toString() {
-            return "%-26s %8s s %6d MiB resident %7d MiB on disk"
-                    .formatted(
-                            name,
-                            BenchOutput.formatNumber("%.1f", seconds),
-                            peakBytes >> 20,
-                            diskBytes >> 20);
+            return BenchOutput.format(
+                    "%-26s %8.1f s %6d MiB resident %7d MiB on disk",
+                    name, seconds, peakBytes >> 20, diskBytes >> 20);
         }
     }
 
@@ -93,13 +90,13 @@ public final class CapacityBench {
 
     private void backUpAndRestore() throws IOException, InterruptedException {
         Path backup = directory.resolve("backup.db");
-        long _ = runSnapshotCommand("save", backup, List.of("--endpoints=" + cluster.clientUrl(0)));
+        runSnapshotCommand("save", backup, List.of("--endpoints=" + cluster.clientUrl(0)));
         endStep("back up", cluster.residentBytesMax(), Files.size(backup));
         cluster.terminate(0);
         cluster.deleteData(0);
 
         stepStartNanos = System.nanoTime();
-        long toolPeakBytes = runSnapshotCommand("restore", backup, cluster.restoreFlags(0));
+        long toolPeakBytes = runSnapshotCommand("restore", backup, cluster.identityFlags(0));
         endStep("restore", toolPeakBytes, cluster.diskBytes(0));
         Files.delete(backup);
 

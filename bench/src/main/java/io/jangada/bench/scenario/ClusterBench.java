@@ -1,10 +1,12 @@
 package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.LoadMeasurement;
+import io.jangada.bench.report.Paired;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,8 +41,7 @@ public final class ClusterBench {
     }
 
     /** The measurements of both products for one workload. */
-    public record WorkloadResult(
-            BenchWorkload row, List<LoadMeasurement> ours, List<LoadMeasurement> theirs) {}
+    public record WorkloadResult(BenchWorkload row, Paired<LoadMeasurement> pairs) {}
 
     private static final double ETCD_WARM_UP_MAX_SECONDS = 30;
 
@@ -97,18 +98,16 @@ public final class ClusterBench {
         this.keyCount = keyCount;
     }
 
-    public List<WorkloadResult> run(
-            Path directory, List<BenchWorkload> rows, ProcessCluster.ServerProduct peer)
+    public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows, ServerProduct peer)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (ProcessCluster ours =
-                        ProcessCluster.start(ProcessCluster.ServerProduct.JANGADA, directory);
+        try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory);
                 ProcessCluster theirs = ProcessCluster.start(peer, directory)) {
             ClosedLoopLoad a = new ClosedLoopLoad(ours, keyCount);
             ClosedLoopLoad b = new ClosedLoopLoad(theirs, keyCount);
             boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);
             if (keys) {
-                warmUp(a, ProcessCluster.ServerProduct.JANGADA);
+                warmUp(a, ServerProduct.JANGADA);
                 warmUp(b, peer);
             }
             List<WorkloadResult> results = new ArrayList<>();
@@ -133,14 +132,13 @@ public final class ClusterBench {
      * Returns the warm-up time in seconds. The JIT can need minutes on a slow machine; etcd is
      * compiled ahead of time.
      */
-    double warmUpSecondsFor(ProcessCluster.ServerProduct product) {
-        return product == ProcessCluster.ServerProduct.ETCD
+    double warmUpSecondsFor(ServerProduct product) {
+        return product == ServerProduct.ETCD
                 ? Math.min(warmUpSeconds, ETCD_WARM_UP_MAX_SECONDS)
                 : warmUpSeconds;
     }
 
-    private void warmUp(ClosedLoopLoad load, ProcessCluster.ServerProduct product)
-            throws InterruptedException {
+    private void warmUp(ClosedLoopLoad load, ServerProduct product) throws InterruptedException {
         BenchOutput.progress("warming up " + product.label);
         load.run(OperationKind.PUT, 100, false, warmUpSecondsFor(product) * 2 / 3);
         load.run(OperationKind.GET, 100, false, warmUpSecondsFor(product) / 3);
@@ -150,8 +148,7 @@ public final class ClusterBench {
     /**
      * Warms up with runs like the measured ones, so that their setup and teardown get compiled too.
      */
-    private void warmUp(
-            BenchWorkload row, ClosedLoopLoad load, ProcessCluster.ServerProduct product)
+    private void warmUp(BenchWorkload row, ClosedLoopLoad load, ServerProduct product)
             throws InterruptedException {
         for (double left = warmUpSecondsFor(product); left > 0; left -= seconds) {
             LoadMeasurement run = runOnce(row, load);
@@ -175,20 +172,13 @@ public final class ClusterBench {
     }
 
     private WorkloadResult measure(
-            BenchWorkload row,
-            ClosedLoopLoad a,
-            ClosedLoopLoad b,
-            ProcessCluster.ServerProduct peer)
-            throws InterruptedException {
-        WorkloadResult result = new WorkloadResult(row, new ArrayList<>(), new ArrayList<>());
+            BenchWorkload row, ClosedLoopLoad a, ClosedLoopLoad b, ServerProduct peer)
+            throws IOException, InterruptedException {
         BenchOutput.progress(row.label());
         if (row.needsOwnWarmUp()) {
-            warmUp(row, a, ProcessCluster.ServerProduct.JANGADA);
+            warmUp(row, a, ServerProduct.JANGADA);
             warmUp(row, b, peer);
         }
-        for (ClosedLoopLoad load : List.of(a, b, b, a)) {
-            (load == a ? result.ours() : result.theirs()).add(runOnce(row, load));
-        }
-        return result;
+        return new WorkloadResult(row, Paired.measure(2, a, b, load -> runOnce(row, load)));
     }
 }

@@ -2,10 +2,11 @@ package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.report.PairedMeasurements;
 import io.jangada.bench.report.PauseTarget;
+import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,24 +19,12 @@ import java.util.function.ToDoubleFunction;
 /**
  * Measures the longest pause in acknowledged writes when the leader is killed, and when it rejoins.
  */
-public final class FailoverBench {
+public record FailoverBench(int rounds, int clients, double warmUpSeconds, int electionMillis) {
     /** The time that the target allows, beyond a split vote, for clients to find the new leader. */
     private static final int TARGET_SLACK_MILLIS = 1400;
 
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int WRITES_PER_PHASE = 500;
-
-    private final int rounds;
-    private final int clients;
-    private final double warmUpSeconds;
-    private final int electionMillis;
-
-    public FailoverBench(int rounds, int clients, double warmUpSeconds, int electionMillis) {
-        this.electionMillis = electionMillis;
-        this.rounds = rounds;
-        this.clients = clients;
-        this.warmUpSeconds = warmUpSeconds;
-    }
 
     /**
      * The pauses of one round, in milliseconds.
@@ -83,11 +72,10 @@ public final class FailoverBench {
                     label,
                     product,
                     all.length,
-                    BenchOutput.formatNumber("%.0f", PairedMeasurements.median(all)),
-                    BenchOutput.formatNumber("%.0f", PairedMeasurements.percentile(90, all)),
-                    BenchOutput.formatNumber("%.0f", PairedMeasurements.percentile(100, all)),
-                    BenchOutput.formatNumber(
-                            "%.2f", PairedMeasurements.median(all) / electionMillis));
+                    BenchOutput.format("%.0f", Statistics.median(all)),
+                    BenchOutput.format("%.0f", Statistics.percentile(90, all)),
+                    BenchOutput.format("%.0f", Statistics.percentile(100, all)),
+                    BenchOutput.format("%.2f", Statistics.median(all) / electionMillis));
         }
     }
 
@@ -99,11 +87,9 @@ public final class FailoverBench {
                         "--heartbeat-interval",
                         "" + electionMillis / 10);
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (ProcessCluster ours =
-                        ProcessCluster.start(
-                                ProcessCluster.ServerProduct.JANGADA, directory, flags);
+        try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory, flags);
                 ProcessCluster theirs =
-                        ProcessCluster.start(ProcessCluster.ServerProduct.ETCD, directory, flags)) {
+                        ProcessCluster.start(ServerProduct.ETCD, directory, flags)) {
             return run(ours, theirs);
         }
     }
@@ -150,10 +136,10 @@ public final class FailoverBench {
         writers.awaitMore(WRITES_PER_PHASE);
         LockSupport.parkNanos(STEADY_NANOS);
         int leader = cluster.leader();
-        double _ = writers.pauses().takeLongestMillis();
+        writers.pauses().takeLongestMillis();
         long startNanos = System.nanoTime();
         cluster.kill(leader);
-        int _ = Polling.until(cluster.product.label + " elected no leader", cluster::findLeader);
+        Polling.until(cluster.product.label + " elected no leader", cluster::findLeader);
         double elected =
                 (double) (System.nanoTime() - startNanos) / TimeUnit.MILLISECONDS.toNanos(1);
         writers.awaitMore(WRITES_PER_PHASE);

@@ -1,6 +1,7 @@
 package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.PauseTarget;
@@ -11,20 +12,12 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** Measures the longest pause in writes when a leader hands leadership over on purpose. */
-public final class HandoverBench {
+public record HandoverBench(int times, double warmUpSeconds) {
     /** A handover is worth having only if it is quicker than waiting for an election. */
     private static final int ELECTION_TIMEOUT_MILLIS = 1000;
 
     private static final int CLIENTS = 4;
     private static final int WRITES_PER_PHASE = 500;
-
-    private final int times;
-    private final double warmUpSeconds;
-
-    public HandoverBench(int times, double warmUpSeconds) {
-        this.times = times;
-        this.warmUpSeconds = warmUpSeconds;
-    }
 
     /** Returns the report. Throws if either product loses an acknowledged write. */
     public String run(Path directory) throws IOException, InterruptedException {
@@ -32,11 +25,8 @@ public final class HandoverBench {
         double[][] moved = new double[2][times];
         double[][] stopped = new double[2][times];
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (ProcessCluster ours =
-                        ProcessCluster.start(
-                                ProcessCluster.ServerProduct.JANGADA, directory, flags);
-                ProcessCluster theirs =
-                        ProcessCluster.start(ProcessCluster.ServerProduct.ETCD, directory, flags);
+        try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory, flags);
+                ProcessCluster theirs = ProcessCluster.start(ServerProduct.ETCD, directory, flags);
                 RetryingWriters ourWriters = new RetryingWriters(ours, CLIENTS);
                 RetryingWriters theirWriters = new RetryingWriters(theirs, CLIENTS)) {
             List<RetryingWriters> both = List.of(ourWriters, theirWriters);
@@ -78,7 +68,7 @@ public final class HandoverBench {
             throws InterruptedException {
         writers.start();
         writers.awaitMore(WRITES_PER_PHASE);
-        double _ = writers.pauses().takeLongestMillis();
+        writers.pauses().takeLongestMillis();
         handover.run();
         writers.awaitMore(WRITES_PER_PHASE);
         double pause = writers.pauses().takeLongestMillis();

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  * Measures how long an empty fourth member takes to catch up and become a voter, under a light
  * load.
  */
-public final class JoinBench {
+public record JoinBench(int mebibytes) {
     private static final int CLIENTS = 2;
     private static final long BASELINE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -30,12 +30,6 @@ public final class JoinBench {
     private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final ByteString LAST = ByteString.copyFromUtf8("written last");
-
-    private final int mebibytes;
-
-    public JoinBench(int mebibytes) {
-        this.mebibytes = mebibytes;
-    }
 
     /**
      * The result for one product.
@@ -76,13 +70,13 @@ public final class JoinBench {
         public String line() {
             return LINE.formatted(
                     product,
-                    BenchOutput.formatNumber("%.2f", syncedSeconds),
-                    BenchOutput.formatNumber("%.2f", votingSeconds),
+                    BenchOutput.format("%.2f", syncedSeconds),
+                    BenchOutput.format("%.2f", votingSeconds),
                     readBytes >> 20,
                     writtenBytes >> 20,
                     diskBytes >> 20,
-                    BenchOutput.formatNumber("%.1f", beforeMillis),
-                    BenchOutput.formatNumber("%.1f", duringMillis));
+                    BenchOutput.format("%.1f", beforeMillis),
+                    BenchOutput.format("%.1f", duringMillis));
         }
     }
 
@@ -106,7 +100,7 @@ public final class JoinBench {
             BenchOutput.progress(
                     "warming up for " + TimeUnit.NANOSECONDS.toSeconds(WARM_UP_NANOS) + " s");
             LockSupport.parkNanos(WARM_UP_NANOS);
-            double _ = writers.takeP99Millis();
+            writers.takeP99Millis();
             LockSupport.parkNanos(BASELINE_NANOS);
             BenchOutput.progress("starting the fourth member");
             JoinResult joined = join(cluster, id, writers);
@@ -119,17 +113,16 @@ public final class JoinBench {
 
     private static JoinResult join(ProcessCluster cluster, long id, RetryingWriters writers)
             throws IOException {
-        var _ =
-                KVGrpc.newBlockingStub(cluster.control())
-                        .withDeadlineAfter(10, TimeUnit.SECONDS)
-                        .put(PutRequest.newBuilder().setKey(LAST).build());
+        KVGrpc.newBlockingStub(cluster.control())
+                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .put(PutRequest.newBuilder().setKey(LAST).build());
         double before = writers.takeP99Millis();
         long startNanos = System.nanoTime();
         int learner = cluster.startLearner();
         cluster.awaitKey(learner, LAST);
-        double reads = secondsSince(startNanos);
+        double reads = (System.nanoTime() - startNanos) / 1e9;
         cluster.promote(id);
-        double votes = secondsSince(startNanos);
+        double votes = (System.nanoTime() - startNanos) / 1e9;
         double during = writers.takeP99Millis();
         cluster.awaitServing(learner);
         return new JoinResult(
@@ -141,9 +134,5 @@ public final class JoinBench {
                 cluster.diskBytes(learner),
                 before,
                 during);
-    }
-
-    private static double secondsSince(long since) {
-        return (double) (System.nanoTime() - since) / TimeUnit.SECONDS.toNanos(1);
     }
 }

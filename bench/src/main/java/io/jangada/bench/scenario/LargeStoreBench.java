@@ -4,20 +4,13 @@ import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.report.PairedMeasurements;
+import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 
 /** Measures what a store of a given size costs one product: memory, disk, restart and join. */
-public final class LargeStoreBench {
-
-    private final int times;
-
-    public LargeStoreBench(int times) {
-        this.times = times;
-    }
+public record LargeStoreBench(int times) {
 
     /**
      * The result for one product and size. Sizes are those of the largest member, and restarts are
@@ -45,7 +38,8 @@ public final class LargeStoreBench {
             BenchOutput.progress("writing " + keys + " keys");
             long startNanos = System.nanoTime();
             filler.fillKeys(keys);
-            BenchOutput.progress("written in %.0f s".formatted(secondsSince(startNanos)));
+            BenchOutput.progress(
+                    "written in %.0f s".formatted((System.nanoTime() - startNanos) / 1e9));
             filler.pad(RestartBench.PADDING_PUTS);
             cluster.awaitSnapshots();
             long disk = 0;
@@ -72,8 +66,8 @@ public final class LargeStoreBench {
                             restarted,
                             anonymous,
                             disk,
-                            PairedMeasurements.median(member),
-                            PairedMeasurements.median(all),
+                            Statistics.median(member),
+                            Statistics.median(all),
                             join);
             BenchOutput.progress(product.label + ": " + cost);
             return cost;
@@ -92,7 +86,7 @@ public final class LargeStoreBench {
         for (int member : members) {
             cluster.awaitServing(member);
         }
-        double seconds = secondsSince(startNanos);
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         BenchOutput.progress("restart of %d: %.2f s".formatted(members.length, seconds));
         return seconds;
     }
@@ -106,12 +100,8 @@ public final class LargeStoreBench {
         cluster.awaitKey(learner, StoreFiller.key(keys - 1));
         cluster.promote(id);
         cluster.awaitServing(learner);
-        double seconds = secondsSince(startNanos);
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         filler.verifySample(learner, keys);
         return seconds;
-    }
-
-    private static double secondsSince(long startNanos) {
-        return (double) (System.nanoTime() - startNanos) / TimeUnit.SECONDS.toNanos(1);
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.OpenLoopLoad;
 import io.jangada.bench.load.OpenLoopLoad.RunCounts;
 import io.jangada.bench.report.BenchOutput;
@@ -18,7 +19,7 @@ import java.util.function.Function;
  * bottleneck. Each round measures every load once, so that a slow period of the machine affects
  * them all.
  */
-public final class OverloadBench {
+public record OverloadBench(double seconds, List<Double> multiples, int rounds) {
     public static final List<Double> DEFAULT_MULTIPLES = List.of(1.0, 2.0, 4.0, 10.0);
     private static final ProcessCluster.ResourceLimits LIMITS =
             new ProcessCluster.ResourceLimits(List.of("taskset", "-c", "0"), "512m");
@@ -35,24 +36,13 @@ public final class OverloadBench {
     private static final double GAIN_MIN = 1.03;
     private static final int MEASUREMENTS_MAX = 40;
 
-    private final double seconds;
-    private final List<Double> multiples;
-    private final int rounds;
-
-    public OverloadBench(double seconds, List<Double> multiples, int rounds) {
-        this.seconds = seconds;
-        this.multiples = multiples;
-        this.rounds = rounds;
-    }
-
     /** Additional clients, which run until they are closed. */
     public interface BackgroundClients extends AutoCloseable {
         @Override
         void close();
     }
 
-    public OverloadResult run(ProcessCluster.ServerProduct product, Path directory)
-            throws IOException {
+    public OverloadResult run(ServerProduct product, Path directory) throws IOException {
         return run(product, directory, _ -> () -> {});
     }
 
@@ -61,7 +51,7 @@ public final class OverloadBench {
      * them.
      */
     public OverloadResult run(
-            ProcessCluster.ServerProduct product,
+            ServerProduct product,
             Path directory,
             Function<ProcessCluster, BackgroundClients> background)
             throws IOException {
@@ -70,7 +60,7 @@ public final class OverloadBench {
         try (ProcessCluster cluster = ProcessCluster.start(product, directory, LIMITS, List.of());
                 OpenLoopLoad load = new OpenLoopLoad(cluster)) {
             BenchOutput.progress("warming up");
-            var _ = findCapacity(load);
+            findCapacity(load);
             List<RunCounts> closedLoop = new ArrayList<>();
             List<LoadLevel> levels =
                     multiples.stream().map(each -> new LoadLevel(each, new ArrayList<>())).toList();

@@ -95,9 +95,7 @@ public record OverloadResult(
             RunCounts total = level.total();
             boolean keptUp = total.offered() >= OFFERED_FRACTION_MIN * level.multiple * capacity;
             table.append(
-                    line(
-                            BenchOutput.formatNumber("%.0f", level.multiple) + (keptUp ? "" : "*"),
-                            total));
+                    line(BenchOutput.format("%.0f", level.multiple) + (keptUp ? "" : "*"), total));
         }
         return table
                 + "%s: at most %d MiB resident in one member%n"
@@ -109,13 +107,13 @@ public record OverloadResult(
         return LINE.formatted(
                 product,
                 load,
-                BenchOutput.formatNumber("%.0f", counts.offered()),
-                BenchOutput.formatNumber("%.0f", counts.goodput()),
+                BenchOutput.format("%.0f", counts.offered()),
+                BenchOutput.format("%.0f", counts.goodput()),
                 percentOfPeak(counts) + " %",
-                BenchOutput.formatNumber("%.0f", counts.rejected() / counts.seconds()),
-                BenchOutput.formatNumber("%.0f", failed / counts.seconds()),
-                BenchOutput.formatNumber("%.1f", counts.p50Micros() / 1e3),
-                BenchOutput.formatNumber("%.1f", counts.p99Micros() / 1e3),
+                BenchOutput.format("%.0f", counts.rejected() / counts.seconds()),
+                BenchOutput.format("%.0f", failed / counts.seconds()),
+                BenchOutput.format("%.1f", counts.p50Micros() / 1e3),
+                BenchOutput.format("%.1f", counts.p99Micros() / 1e3),
                 counts.terms().size());
     }
 }

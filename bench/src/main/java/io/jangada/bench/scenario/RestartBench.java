@@ -1,9 +1,10 @@
 package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.report.PairedMeasurements;
+import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,19 +15,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures how long a killed follower takes to serve again, with a long log and with a snapshot.
  */
-public final class RestartBench {
+public record RestartBench(int mebibytes, int times) {
     static final List<String> FREQUENT_SNAPSHOTS = List.of("--snapshot-count", "1000");
 
     /** More than the 5,000 entries that members keep after a snapshot. */
     static final int PADDING_PUTS = 8000;
-
-    private final int mebibytes;
-    private final int times;
-
-    public RestartBench(int mebibytes, int times) {
-        this.mebibytes = mebibytes;
-        this.times = times;
-    }
 
     /**
      * The results of one product with one state on disk.
@@ -52,14 +45,14 @@ public final class RestartBench {
                     state,
                     product,
                     each.length,
-                    BenchOutput.formatNumber("%.2f", PairedMeasurements.median(each)),
-                    BenchOutput.formatNumber("%.2f", PairedMeasurements.percentile(0, each)),
-                    BenchOutput.formatNumber("%.2f", PairedMeasurements.percentile(100, each)),
+                    BenchOutput.format("%.2f", Statistics.median(each)),
+                    BenchOutput.format("%.2f", Statistics.percentile(0, each)),
+                    BenchOutput.format("%.2f", Statistics.percentile(100, each)),
                     diskBytes >> 20);
         }
     }
 
-    public List<RestartResult> run(ProcessCluster.ServerProduct product, Path directory)
+    public List<RestartResult> run(ServerProduct product, Path directory)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of " + product.label + " in " + directory);
         try (ProcessCluster cluster = ProcessCluster.start(product, directory, logOnly(product))) {
@@ -77,8 +70,8 @@ public final class RestartBench {
     }
 
     /** Flags that prevent snapshots. etcd still keeps its backend up to date alongside the log. */
-    private static List<String> logOnly(ProcessCluster.ServerProduct product) {
-        return product == ProcessCluster.ServerProduct.ETCD
+    private static List<String> logOnly(ServerProduct product) {
+        return product == ServerProduct.ETCD
                 ? List.of("--snapshot-count", "1000000000")
                 : List.of("--snapshot-bytes", Long.toString(Long.MAX_VALUE));
     }

@@ -18,21 +18,8 @@ import java.util.function.ToDoubleFunction;
  * Compares puts while the members write snapshots of a large store with puts while they do not,
  * within one run.
  */
-public final class SnapshotBench {
-    private final int mebibytes;
-    private final int clients;
-    private final double warmUpSeconds;
-    private final double seconds;
-    private final int logMebibytes;
-
-    public SnapshotBench(
-            int mebibytes, int clients, double warmUpSeconds, double seconds, int logMebibytes) {
-        this.mebibytes = mebibytes;
-        this.clients = clients;
-        this.warmUpSeconds = warmUpSeconds;
-        this.seconds = seconds;
-        this.logMebibytes = logMebibytes;
-    }
+public record SnapshotBench(
+        int mebibytes, int clients, double warmUpSeconds, double seconds, int logMebibytes) {
 
     /** The puts that completed in one phase. Its {@code seconds} need not be contiguous. */
     record PhaseLatency(long puts, double seconds, long p50Micros, long p99Micros, long maxMicros) {
@@ -78,15 +65,15 @@ public final class SnapshotBench {
         private static String line(String label, PhaseLatency phase) {
             return LINE.formatted(
                     label,
-                    BenchOutput.formatNumber("%.0f", phase.seconds),
-                    BenchOutput.formatNumber("%.0f", phase.rate()),
+                    BenchOutput.format("%.0f", phase.seconds),
+                    BenchOutput.format("%.0f", phase.rate()),
                     phase.p50Micros,
                     phase.p99Micros,
                     phase.maxMicros);
         }
 
         private String ratio(ToDoubleFunction<PhaseLatency> figure) {
-            return BenchOutput.formatNumber(
+            return BenchOutput.format(
                     "%.2f", figure.applyAsDouble(during) / figure.applyAsDouble(without));
         }
     }

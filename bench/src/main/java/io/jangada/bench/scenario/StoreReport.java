@@ -2,7 +2,8 @@ package io.jangada.bench.scenario;
 
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.LoadMeasurement;
-import io.jangada.bench.report.PairedMeasurements;
+import io.jangada.bench.report.Paired;
+import io.jangada.bench.report.Statistics;
 import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
 
 import java.util.List;
@@ -20,39 +21,29 @@ public final class StoreReport {
     private StoreReport() {}
 
     public static String againstEtcd(long keys, StoreCost ours, StoreCost etcd) {
+        var costs = Paired.of(ours, etcd);
         return line(keys + " keys of 1 KiB", "jangada", "etcd", "ratio", "target")
-                + row("resident memory, MiB", ours, etcd, cost -> cost.residentBytes() / MIB, 2)
-                + row("after a restart, MiB", ours, etcd, cost -> cost.restartedBytes() / MIB, 2)
+                + row("resident memory, MiB", costs, cost -> cost.residentBytes() / MIB, 2)
+                + row("after a restart, MiB", costs, cost -> cost.restartedBytes() / MIB, 2)
                 + row(
                         "without mapped files, MiB",
-                        ours,
-                        etcd,
+                        costs,
                         cost -> cost.anonymousBytes() / MIB,
                         NO_TARGET)
-                + row("disk, MiB", ours, etcd, cost -> cost.diskBytes() / MIB, 1)
-                + row("restart of a member, s", ours, etcd, StoreCost::memberRestartSeconds, 0.5)
-                + row("restart of all three, s", ours, etcd, StoreCost::clusterRestartSeconds, 0.5)
-                + row("join, s", ours, etcd, StoreCost::joinSeconds, 1);
+                + row("disk, MiB", costs, cost -> cost.diskBytes() / MIB, 1)
+                + row("restart of a member, s", costs, StoreCost::memberRestartSeconds, 0.5)
+                + row("restart of all three, s", costs, StoreCost::clusterRestartSeconds, 0.5)
+                + row("join, s", costs, StoreCost::joinSeconds, 1);
     }
 
     public static String growth(int scale, StoreCost large, StoreCost small) {
+        var costs = Paired.of(large, small);
         return line("jangada as the data grows", scale + " x", "1 x", "ratio", "target")
-                + row(
-                        "resident memory, MiB",
-                        large,
-                        small,
-                        cost -> cost.residentBytes() / MIB,
-                        1.25)
-                + row(
-                        "restart of a member, s",
-                        large,
-                        small,
-                        StoreCost::memberRestartSeconds,
-                        NOT_GROWING)
+                + row("resident memory, MiB", costs, cost -> cost.residentBytes() / MIB, 1.25)
+                + row("restart of a member, s", costs, StoreCost::memberRestartSeconds, NOT_GROWING)
                 + row(
                         "restart of all three, s",
-                        large,
-                        small,
+                        costs,
                         StoreCost::clusterRestartSeconds,
                         NOT_GROWING);
     }
@@ -61,15 +52,13 @@ public final class StoreReport {
         StringBuilder table =
                 new StringBuilder(line("operations/s", "on disk", "in memory", "ratio", "target"));
         for (ClusterBench.WorkloadResult result : results) {
-            PairedMeasurements pairs = new PairedMeasurements(result.ours(), result.theirs());
+            Paired<LoadMeasurement> pairs = result.pairs();
             double ratio = pairs.ratio(LoadMeasurement::rate);
             table.append(
                     line(
                             result.row().kind().label + ", " + result.row().clients() + " clients",
-                            number(PairedMeasurements.median(pairs.ours(), LoadMeasurement::rate)),
-                            number(
-                                    PairedMeasurements.median(
-                                            pairs.theirs(), LoadMeasurement::rate)),
+                            number(Statistics.median(pairs.ours(), LoadMeasurement::rate)),
+                            number(Statistics.median(pairs.theirs(), LoadMeasurement::rate)),
                             number(ratio),
                             "at least 0.90: %s (pairs: %s)"
                                     .formatted(
@@ -81,15 +70,14 @@ public final class StoreReport {
 
     private static String row(
             String name,
-            StoreCost first,
-            StoreCost second,
+            Paired<StoreCost> costs,
             ToDoubleFunction<StoreCost> figure,
             double ratioMax) {
-        double ratio = figure.applyAsDouble(first) / figure.applyAsDouble(second);
+        double ratio = costs.ratio(figure);
         return line(
                 name,
-                number(figure.applyAsDouble(first)),
-                number(figure.applyAsDouble(second)),
+                number(figure.applyAsDouble(costs.ours().getFirst())),
+                number(figure.applyAsDouble(costs.theirs().getFirst())),
                 number(ratio),
                 Double.isNaN(ratioMax)
                         ? ""
@@ -101,7 +89,7 @@ public final class StoreReport {
     }
 
     private static String number(double value) {
-        return BenchOutput.formatNumber(value < 100 ? "%.2f" : "%.0f", value);
+        return BenchOutput.format(value < 100 ? "%.2f" : "%.0f", value);
     }
 
     private static String line(String name, String a, String b, String ratio, String target) {

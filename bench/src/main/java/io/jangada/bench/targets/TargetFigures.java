@@ -14,7 +14,7 @@ import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Metric;
 import io.jangada.bench.report.Paired;
-import io.jangada.bench.report.PairedMeasurements;
+import io.jangada.bench.report.Statistics;
 import io.jangada.bench.report.Target;
 import io.jangada.bench.scenario.FailoverBench.FailoverPauses;
 import io.jangada.bench.scenario.FailoverBench.FailoverResult;
@@ -82,12 +82,8 @@ final class TargetFigures {
     static List<Figure> failover(FailoverResult result) {
         Paired<Double> timeouts =
                 Paired.of(result.ours(), result.theirs())
-                        .map(kills ->
-                                PairedMeasurements.median(
-                                                kills.stream()
-                                                        .mapToDouble(FailoverPauses::killed)
-                                                        .toArray())
-                                        / result.electionMillis());
+                        .map(kills -> Statistics.median(kills, FailoverPauses::killed))
+                        .map(millis -> millis / result.electionMillis());
         return new TargetFigures("The leader is killed", ETCD)
                 .add(
                         Metric.cost("median pause", "election timeouts"),
@@ -114,11 +110,10 @@ final class TargetFigures {
         for (InFlightResult result : results) {
             library.add(
                     new Metric(
-                            BenchOutput.formatNumber("%,.0f in flight", result.inFlight()),
+                            BenchOutput.format("%,.0f in flight", result.inFlight()),
                             "entries/s",
                             true),
-                    new Paired<>(result.pairs().ours(), result.pairs().theirs())
-                            .map(LoadMeasurement::rate),
+                    result.pairs().map(LoadMeasurement::rate),
                     result.inFlight() == 1 ? ABOVE.ratio(1) : AT_LEAST.ratio(2));
         }
         return library.figures;

@@ -47,7 +47,7 @@ public final class TargetTable {
 
     /** Formats a positive number with two to three significant digits, or as a whole number. */
     static String number(double value) {
-        return BenchOutput.formatNumber(
+        return BenchOutput.format(
                 value >= 100 ? "%,.0f" : value >= 10 ? "%.1f" : value >= 0.1 ? "%.2f" : "%.3f",
                 value);
     }

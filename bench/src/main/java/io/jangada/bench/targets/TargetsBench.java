@@ -175,51 +175,38 @@ public final class TargetsBench {
         // etcd goes first, which also warms the load generator for Jangada's warm-up.
         ClosedLoopLoad b = fillAndWarmUp(theirs);
         ClosedLoopLoad a = fillAndWarmUp(ours);
-        row(
-                TargetRow.PUT_1,
-                () ->
-                        TargetFigures.oneClient(
-                                PUT, measure(a, b, PUT, 1, true), measure(a, b, PUT, 1, false)));
-        row(
-                TargetRow.GET_1,
-                () ->
-                        TargetFigures.oneClient(
-                                GET, measure(a, b, GET, 1, true), measure(a, b, GET, 1, false)));
-        row(
-                TargetRow.PUT_100,
-                () -> TargetFigures.manyClients(PUT, 100, measure(a, b, PUT, 100, false)));
-        row(
-                TargetRow.PUT_1000,
-                () -> TargetFigures.manyClients(PUT, 1000, measure(a, b, PUT, 1000, false)));
-        row(
-                TargetRow.GET_100,
-                () -> TargetFigures.manyClients(GET, 100, measure(a, b, GET, 100, false)));
-        row(
-                TargetRow.GET_1000,
-                () -> TargetFigures.manyClients(GET, 1000, measure(a, b, GET, 1000, false)));
+        row(TargetRow.PUT_1, () -> oneClient(a, b, PUT));
+        row(TargetRow.GET_1, () -> oneClient(a, b, GET));
+        row(TargetRow.PUT_100, () -> manyClients(a, b, PUT, 100));
+        row(TargetRow.PUT_1000, () -> manyClients(a, b, PUT, 1000));
+        row(TargetRow.GET_100, () -> manyClients(a, b, GET, 100));
+        row(TargetRow.GET_1000, () -> manyClients(a, b, GET, 1000));
         row(
                 TargetRow.WATCH,
                 () ->
                         TargetFigures.watch(
-                                Paired.measure(
-                                        lengths.pairs,
-                                        ours,
-                                        theirs,
-                                        cluster ->
-                                                new WatchLoad(cluster)
-                                                        .run(WATCHERS, lengths.seconds))));
+                                Paired.measure(lengths.pairs, ours, theirs, this::watch)));
         row(TargetRow.START, () -> start(a, b));
         verify(a, b);
-        row(
-                TargetRow.FAILOVER,
-                () ->
-                        TargetFigures.failover(
-                                new FailoverBench(
-                                                lengths.kills,
-                                                FAILOVER_CLIENTS,
-                                                0,
-                                                DEFAULT_ELECTION_MILLIS)
-                                        .run(ours, theirs)));
+        var failover =
+                new FailoverBench(lengths.kills, FAILOVER_CLIENTS, 0, DEFAULT_ELECTION_MILLIS);
+        row(TargetRow.FAILOVER, () -> TargetFigures.failover(failover.run(ours, theirs)));
+    }
+
+    private List<Figure> oneClient(ClosedLoopLoad a, ClosedLoopLoad b, OperationKind kind)
+            throws IOException, InterruptedException {
+        return TargetFigures.oneClient(
+                kind, measure(a, b, kind, 1, true), measure(a, b, kind, 1, false));
+    }
+
+    private List<Figure> manyClients(
+            ClosedLoopLoad a, ClosedLoopLoad b, OperationKind kind, int clients)
+            throws IOException, InterruptedException {
+        return TargetFigures.manyClients(kind, clients, measure(a, b, kind, clients, false));
+    }
+
+    private WatchLoad.WatchMeasurement watch(ProcessCluster cluster) {
+        return new WatchLoad(cluster).run(WATCHERS, lengths.seconds);
     }
 
     /** Measures both products at the same time, since neither keeps a core busy. */
@@ -252,7 +239,7 @@ public final class TargetsBench {
         }
         long before = ProcessCounters.exitedChildrenCpuMillis();
         for (int i = 0; i < CLI_RUNS; i++) {
-            String _ = ExternalCommands.run(command);
+            ExternalCommands.run(command);
         }
         return (ProcessCounters.exitedChildrenCpuMillis() - before) / 1e3 / CLI_RUNS;
     }
@@ -319,7 +306,7 @@ public final class TargetsBench {
                 restarts.map(Restart::readyCpuSeconds));
     }
 
-    private List<Figure> library() throws IOException {
+    private List<Figure> library() throws IOException, InterruptedException {
         Path data = Files.createDirectory(directory.resolve("library"));
         List<Figure> figures =
                 TargetFigures.library(

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import io.jangada.bench.report.LoadMeasurement;
-import io.jangada.bench.report.PairedMeasurements;
+import io.jangada.bench.report.Paired;
 
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ final class LibraryReportTest {
             List.of(
                     new LibraryReport.InFlightResult(
                             100,
-                            new PairedMeasurements(
+                            new Paired<>(
                                     List.of(
                                             new LoadMeasurement(40_000, 2, 400_000, 50, 500),
                                             new LoadMeasurement(60_000, 2, 480_000, 70, 900)),

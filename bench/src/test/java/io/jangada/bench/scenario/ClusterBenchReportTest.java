@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.report.LoadMeasurement;
+import io.jangada.bench.report.Paired;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,12 +16,13 @@ final class ClusterBenchReportTest {
         ClusterBench.WorkloadResult result =
                 new ClusterBench.WorkloadResult(
                         new ClusterBench.BenchWorkload(OperationKind.PUT, 100, true),
-                        List.of(
-                                new LoadMeasurement(4000, 2, 40_000, 50, 500),
-                                new LoadMeasurement(6000, 2, 48_000, 70, 900)),
-                        List.of(
-                                new LoadMeasurement(2000, 2, 40_000, 100, 1000),
-                                new LoadMeasurement(2000, 2, 40_000, 100, 1000)));
+                        new Paired<>(
+                                List.of(
+                                        new LoadMeasurement(4000, 2, 40_000, 50, 500),
+                                        new LoadMeasurement(6000, 2, 48_000, 70, 900)),
+                                List.of(
+                                        new LoadMeasurement(2000, 2, 40_000, 100, 1000),
+                                        new LoadMeasurement(2000, 2, 40_000, 100, 1000))));
 
         assertThat(
                         ClusterBenchReport.table(List.of(result))

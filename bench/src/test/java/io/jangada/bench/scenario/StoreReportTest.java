@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.report.LoadMeasurement;
+import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
 
 import org.junit.jupiter.api.Test;
@@ -48,8 +49,9 @@ final class StoreReportTest {
         var result =
                 new ClusterBench.WorkloadResult(
                         new ClusterBench.BenchWorkload(OperationKind.PUT, 100, false),
-                        List.of(new LoadMeasurement(890, 1, 0, 0, 0)),
-                        List.of(new LoadMeasurement(1000, 1, 0, 0, 0)));
+                        new Paired<>(
+                                List.of(new LoadMeasurement(890, 1, 0, 0, 0)),
+                                List.of(new LoadMeasurement(1000, 1, 0, 0, 0))));
 
         assertThat(rows(StoreReport.againstMemory(List.of(result))))
                 .containsExactly(

@@ -11,7 +11,6 @@ import io.jangada.bench.load.WatchLoad.WatchMeasurement;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
-import io.jangada.bench.report.PairedMeasurements;
 import io.jangada.bench.scenario.FailoverBench.FailoverPauses;
 import io.jangada.bench.scenario.FailoverBench.FailoverResult;
 
@@ -137,10 +136,9 @@ final class TargetFiguresTest {
 
     @Test
     void libraryMustBeAheadWithOneEntryAndTwiceAsFastWithMany() {
-        PairedMeasurements tie = new PairedMeasurements(List.of(PEER), List.of(PEER));
-        PairedMeasurements twice =
-                new PairedMeasurements(
-                        List.of(new LoadMeasurement(4000, 2, 1, 1, 1)), List.of(PEER));
+        Paired<LoadMeasurement> tie = new Paired<>(List.of(PEER), List.of(PEER));
+        Paired<LoadMeasurement> twice =
+                new Paired<>(List.of(new LoadMeasurement(4000, 2, 1, 1, 1)), List.of(PEER));
 
         assertThat(
                         lines(

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-final class PairedMeasurementsTest {
+final class PairedTest {
     /** A measurement of two seconds with 10 microseconds of CPU per operation. */
     private static LoadMeasurement operations(long operations) {
         return new LoadMeasurement(operations, 2, 10 * operations, 100, 900);
@@ -21,26 +21,26 @@ final class PairedMeasurementsTest {
 
     @Test
     void medianOfOddCountIsMiddleValue() {
-        assertThat(PairedMeasurements.median(9, 1, 5)).isEqualTo(5);
-        assertThat(PairedMeasurements.median(7)).isEqualTo(7);
+        assertThat(Statistics.median(9, 1, 5)).isEqualTo(5);
+        assertThat(Statistics.median(7)).isEqualTo(7);
     }
 
     @Test
     void medianOfEvenCountIsMeanOfMiddleTwo() {
-        assertThat(PairedMeasurements.median(10, 1, 4, 2)).isEqualTo(3);
+        assertThat(Statistics.median(10, 1, 4, 2)).isEqualTo(3);
     }
 
     @Test
     void medianOfMeasurementsUsesSelectedFigure() {
         List<LoadMeasurement> measured = List.of(operations(600), operations(200), operations(300));
 
-        assertThat(PairedMeasurements.median(measured, LoadMeasurement::rate)).isEqualTo(150);
+        assertThat(Statistics.median(measured, LoadMeasurement::rate)).isEqualTo(150);
     }
 
     @Test
     void computesRatioWithinEachPair() {
-        PairedMeasurements pairs =
-                new PairedMeasurements(
+        Paired<LoadMeasurement> pairs =
+                new Paired<>(
                         List.of(operations(400), operations(90)),
                         List.of(operations(200), operations(30)));
 
@@ -51,8 +51,8 @@ final class PairedMeasurementsTest {
 
     @Test
     void rangeSpansSmallestToLargestRatio() {
-        PairedMeasurements pairs =
-                new PairedMeasurements(
+        Paired<LoadMeasurement> pairs =
+                new Paired<>(
                         List.of(operations(300), operations(100), operations(200)),
                         List.of(operations(100), operations(100), operations(100)));
 
@@ -62,17 +62,17 @@ final class PairedMeasurementsTest {
 
     @Test
     void percentileUsesNearestRank() {
-        assertThat(PairedMeasurements.percentile(90, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1)).isEqualTo(9);
-        assertThat(PairedMeasurements.percentile(90, 3, 1, 2)).isEqualTo(3);
-        assertThat(PairedMeasurements.percentile(100, 3, 1, 2)).isEqualTo(3);
-        assertThat(PairedMeasurements.percentile(50, 7)).isEqualTo(7);
+        assertThat(Statistics.percentile(90, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1)).isEqualTo(9);
+        assertThat(Statistics.percentile(90, 3, 1, 2)).isEqualTo(3);
+        assertThat(Statistics.percentile(100, 3, 1, 2)).isEqualTo(3);
+        assertThat(Statistics.percentile(50, 7)).isEqualTo(7);
     }
 
     @Test
     void rejectsEmptyOrUnequalLists() {
-        assertThatThrownBy(() -> new PairedMeasurements(List.of(operations(1)), List.of()))
+        assertThatThrownBy(() -> new Paired<>(List.of(operations(1)), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new PairedMeasurements(List.of(), List.of()))
+        assertThatThrownBy(() -> new Paired<>(List.of(), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }
