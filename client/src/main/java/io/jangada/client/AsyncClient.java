@@ -1,11 +1,21 @@
 package io.jangada.client;
 
+import static io.jangada.client.UnaryRpc.idempotent;
+import static io.jangada.client.UnaryRpc.inSession;
+import static io.jangada.client.UnaryRpc.once;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
 import io.jangada.api.etcdserverpb.AlarmRequest;
+import io.jangada.api.etcdserverpb.ClusterGrpc;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
 import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.MemberAddRequest;
 import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.MemberPromoteRequest;
@@ -13,6 +23,10 @@ import io.jangada.api.etcdserverpb.MemberRemoveRequest;
 import io.jangada.api.etcdserverpb.MemberUpdateRequest;
 import io.jangada.api.etcdserverpb.MoveLeaderRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
 import io.jangada.client.retry.Retry;
 
@@ -31,6 +45,16 @@ import java.util.function.Function;
  * gRPC's threads and must not block. This class is thread-safe.
  */
 public final class AsyncClient {
+
+    /** 128 nested transactions are two messages each; protobuf's default stops at 100 messages. */
+    private static final int TXN_RECURSION_LIMIT = 2 * 128 + 2;
+
+    private static final MethodDescriptor<TxnRequest, TxnResponse> TXN =
+            KVGrpc.getTxnMethod().toBuilder()
+                    .setResponseMarshaller(
+                            ProtoUtils.marshallerWithRecursionLimit(
+                                    TxnResponse.getDefaultInstance(), TXN_RECURSION_LIMIT))
+                    .build();
 
     private final Client client;
     private final ClusterConnections route;
@@ -54,7 +78,7 @@ public final class AsyncClient {
     /** Writes one key. */
     public CompletableFuture<Result.Put> put(Operation.Put put) {
         return call(
-                UnaryRpc.PUT,
+                inSession(KVGrpc.getPutMethod()),
                 ProtoMapper.toProto(namespace.addPrefix(put)),
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
     }
@@ -62,15 +86,16 @@ public final class AsyncClient {
     /** Reads a range of keys. */
     public CompletableFuture<Result.Get> get(Operation.Get get) {
         return call(
-                UnaryRpc.RANGE,
+                idempotent(KVGrpc.getRangeMethod()),
                 ProtoMapper.toProto(namespace.addPrefix(get)),
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
     }
 
     /** Reads a range of keys in parts; see {@link Client#getStreamed}. */
     public CompletableFuture<Result.Get> getStreamed(Operation.Get get) {
+        // A streaming method, whose responses MergingCall joins.
         return call(
-                UnaryRpc.RANGE_STREAM,
+                idempotent(KVGrpc.getRangeStreamMethod()),
                 ProtoMapper.toProto(namespace.addPrefix(get)),
                 response ->
                         namespace.stripPrefix(ProtoMapper.fromProto(response.getRangeResponse())));
@@ -79,7 +104,7 @@ public final class AsyncClient {
     /** Deletes a range of keys. */
     public CompletableFuture<Result.Delete> delete(Operation.Delete delete) {
         return call(
-                UnaryRpc.DELETE,
+                inSession(KVGrpc.getDeleteRangeMethod()),
                 ProtoMapper.toProto(namespace.addPrefix(delete)),
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
     }
@@ -87,7 +112,7 @@ public final class AsyncClient {
     /** Runs a transaction atomically. */
     public CompletableFuture<Result.Txn> txn(Operation.Txn txn) {
         return call(
-                sessions != null && onlyReads(txn) ? UnaryRpc.READ_ONLY_TXN : UnaryRpc.TXN,
+                sessions != null && onlyReads(txn) ? idempotent(TXN) : inSession(TXN),
                 ProtoMapper.toProto(namespace.addPrefix(txn)),
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
     }
@@ -104,7 +129,7 @@ public final class AsyncClient {
      */
     public CompletableFuture<Result.Compact> compact(long revision, boolean physical) {
         return call(
-                UnaryRpc.COMPACT,
+                inSession(KVGrpc.getCompactMethod()),
                 ProtoMapper.compactionRequest(revision, physical),
                 ProtoMapper::fromProto);
     }
@@ -116,13 +141,13 @@ public final class AsyncClient {
      */
     public CompletableFuture<Lease> grantLease(long seconds) {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-        return call(UnaryRpc.LEASE_GRANT, request, ProtoMapper::fromProto);
+        return call(inSession(LeaseGrpc.getLeaseGrantMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Revokes a lease and deletes its keys. */
     public CompletableFuture<Result.Header> revokeLease(long id) {
         LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
-        return call(UnaryRpc.LEASE_REVOKE, request, ProtoMapper::fromProto);
+        return call(inSession(LeaseGrpc.getLeaseRevokeMethod()), request, ProtoMapper::fromProto);
     }
 
     /**
@@ -131,7 +156,9 @@ public final class AsyncClient {
      */
     public CompletableFuture<Lease> renewLease(long id) {
         LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        return call(UnaryRpc.LEASE_RENEW, request, ProtoMapper::fromProto);
+        // A streaming method, used here with one request and one response.
+        return call(
+                idempotent(LeaseGrpc.getLeaseKeepAliveMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Returns the remaining TTL of a lease and, if {@code keys} is true, its attached keys. */
@@ -139,7 +166,7 @@ public final class AsyncClient {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
         return call(
-                UnaryRpc.LEASE_TIME_TO_LIVE,
+                idempotent(LeaseGrpc.getLeaseTimeToLiveMethod()),
                 request,
                 response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
     }
@@ -154,8 +181,8 @@ public final class AsyncClient {
 
     /** Lists the IDs of all leases. */
     public CompletableFuture<Lease.All> leases() {
-        return call(
-                UnaryRpc.LEASES, LeaseLeasesRequest.getDefaultInstance(), ProtoMapper::fromProto);
+        LeaseLeasesRequest request = LeaseLeasesRequest.getDefaultInstance();
+        return call(idempotent(LeaseGrpc.getLeaseLeasesMethod()), request, ProtoMapper::fromProto);
     }
 
     /**
@@ -165,17 +192,19 @@ public final class AsyncClient {
      * @throws IllegalArgumentException if it is not an endpoint of this client
      */
     public CompletableFuture<MemberStatus> status(String endpoint) {
-        return client.pinnedTo(endpoint)
-                .async()
-                .call(UnaryRpc.STATUS, StatusRequest.getDefaultInstance(), ProtoMapper::fromProto);
+        return status(endpoint, ProtoMapper::fromProto);
     }
 
     /** Like {@link #status}, and also returns the member's release and the cluster version. */
     public CompletableFuture<VersionedStatus> versionedStatus(String endpoint) {
+        return status(endpoint, ProtoMapper::versionedStatus);
+    }
+
+    private <T> CompletableFuture<T> status(String endpoint, Function<StatusResponse, T> mapper) {
         StatusRequest request = StatusRequest.getDefaultInstance();
         return client.pinnedTo(endpoint)
                 .async()
-                .call(UnaryRpc.STATUS, request, ProtoMapper::versionedStatus);
+                .call(idempotent(MaintenanceGrpc.getStatusMethod()), request, mapper);
     }
 
     /** Lists the members of the cluster with a linearizable read. */
@@ -190,7 +219,7 @@ public final class AsyncClient {
     public CompletableFuture<Members> members(boolean serializable) {
         MemberListRequest request =
                 MemberListRequest.newBuilder().setLinearizable(!serializable).build();
-        return call(UnaryRpc.MEMBERS, request, ProtoMapper::fromProto);
+        return call(idempotent(ClusterGrpc.getMemberListMethod()), request, ProtoMapper::fromProto);
     }
 
     /**
@@ -203,26 +232,26 @@ public final class AsyncClient {
                         .addAllPeerURLs(peerUrls)
                         .setIsLearner(learner)
                         .build();
-        return call(UnaryRpc.MEMBER_ADD, request, ProtoMapper::fromProto);
+        return call(once(ClusterGrpc.getMemberAddMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Removes a member from the cluster and returns the remaining members. */
     public CompletableFuture<Members> removeMember(long id) {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
-        return call(UnaryRpc.MEMBER_REMOVE, request, ProtoMapper::fromProto);
+        return call(once(ClusterGrpc.getMemberRemoveMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Changes the peer URLs of a member. */
     public CompletableFuture<Members> updateMember(long id, List<String> peerUrls) {
         MemberUpdateRequest request =
                 MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls).build();
-        return call(UnaryRpc.MEMBER_UPDATE, request, ProtoMapper::fromProto);
+        return call(once(ClusterGrpc.getMemberUpdateMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Promotes a learner that has caught up to a voter. */
     public CompletableFuture<Members> promoteMember(long id) {
         MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
-        return call(UnaryRpc.MEMBER_PROMOTE, request, ProtoMapper::fromProto);
+        return call(once(ClusterGrpc.getMemberPromoteMethod()), request, ProtoMapper::fromProto);
     }
 
     /**
@@ -232,7 +261,7 @@ public final class AsyncClient {
      */
     public CompletableFuture<Members> readmitMember(long id) {
         MemberReadmitRequest request = MemberReadmitRequest.newBuilder().setID(id).build();
-        return call(UnaryRpc.MEMBER_READMIT, request, ProtoMapper::fromProto);
+        return call(once(AdminGrpc.getMemberReadmitMethod()), request, ProtoMapper::fromProto);
     }
 
     /**
@@ -242,12 +271,13 @@ public final class AsyncClient {
      */
     public CompletableFuture<Long> moveLeader(long targetId) {
         MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(targetId).build();
-        return call(UnaryRpc.MOVE_LEADER, request, ignored -> targetId);
+        return call(once(MaintenanceGrpc.getMoveLeaderMethod()), request, ignored -> targetId);
     }
 
     /** Lists the active alarms. */
     public CompletableFuture<Maintenance.Alarms> alarms() {
-        return call(UnaryRpc.ALARM, AlarmRequest.getDefaultInstance(), ProtoMapper::fromProto);
+        AlarmRequest request = AlarmRequest.getDefaultInstance();
+        return call(idempotent(MaintenanceGrpc.getAlarmMethod()), request, ProtoMapper::fromProto);
     }
 
     KeyNamespace namespace() {

@@ -1,70 +1,14 @@
 package io.jangada.client;
 
-import io.jangada.api.etcdserverpb.AuthDisableResponse;
-import io.jangada.api.etcdserverpb.AuthEnableResponse;
-import io.jangada.api.etcdserverpb.AuthRoleAddResponse;
-import io.jangada.api.etcdserverpb.AuthRoleDeleteResponse;
 import io.jangada.api.etcdserverpb.AuthRoleGetResponse;
-import io.jangada.api.etcdserverpb.AuthRoleGrantPermissionResponse;
 import io.jangada.api.etcdserverpb.AuthRoleListResponse;
-import io.jangada.api.etcdserverpb.AuthRoleRevokePermissionResponse;
 import io.jangada.api.etcdserverpb.AuthStatusResponse;
-import io.jangada.api.etcdserverpb.AuthUserAddResponse;
-import io.jangada.api.etcdserverpb.AuthUserChangePasswordResponse;
-import io.jangada.api.etcdserverpb.AuthUserDeleteResponse;
 import io.jangada.api.etcdserverpb.AuthUserGetResponse;
-import io.jangada.api.etcdserverpb.AuthUserGrantRoleResponse;
 import io.jangada.api.etcdserverpb.AuthUserListResponse;
-import io.jangada.api.etcdserverpb.AuthUserRevokeRoleResponse;
-import io.jangada.client.Result.Header;
 
 /** Converts between the protobuf messages of the Auth service and the client's public types. */
 final class AuthProtoMapper {
     private AuthProtoMapper() {}
-
-    static Header fromProto(AuthDisableResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthEnableResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthRoleAddResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthRoleDeleteResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthRoleGrantPermissionResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthRoleRevokePermissionResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthUserAddResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthUserChangePasswordResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthUserDeleteResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthUserGrantRoleResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
-
-    static Header fromProto(AuthUserRevokeRoleResponse response) {
-        return ProtoMapper.fromProto(response.getHeader());
-    }
 
     static Users.Status fromProto(AuthStatusResponse response) {
         return new Users.Status(

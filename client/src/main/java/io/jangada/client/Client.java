@@ -3,6 +3,7 @@ package io.jangada.client;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
+import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.client.internal.ClientTlsConfig;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A blocking client for a cluster that speaks the etcd v3 API.
@@ -414,6 +416,10 @@ public final class Client implements AutoCloseable {
         connections.channels().forEach(ManagedChannel::shutdownNow);
     }
 
+    <Q, R, T> T call(UnaryRpc<Q, R> rpc, Q request, Function<R, T> responseMapper) {
+        return await(async.call(rpc, request, responseMapper));
+    }
+
     /** Waits for the future, and rethrows a {@link CallException} unwrapped. */
     static <T> T await(CompletableFuture<T> future) {
         try {
@@ -441,7 +447,11 @@ public final class Client implements AutoCloseable {
         private Duration connectTimeout = CONNECT_TIMEOUT_DEFAULT;
         private @Nullable AuthenticateRequest login;
         private @Nullable String token;
-        private ClientTlsConfig tls = ClientTlsConfig.NONE;
+        private @Nullable Path caCertificates;
+        private @Nullable Path certificate;
+        private @Nullable Path key;
+        private boolean insecureSkipVerify;
+        private boolean requireTls;
         private boolean sessions = true;
 
         private Builder() {}
@@ -508,13 +518,7 @@ public final class Client implements AutoCloseable {
          * the JDK's trust store).
          */
         public Builder caCertificates(Path file) {
-            tls =
-                    new ClientTlsConfig(
-                            file,
-                            tls.certificate(),
-                            tls.key(),
-                            tls.insecureSkipVerify(),
-                            tls.required());
+            caCertificates = file;
             return this;
         }
 
@@ -531,25 +535,14 @@ public final class Client implements AutoCloseable {
          * are reloaded when they change.
          */
         public Builder certificate(Path certificate, Path key) {
-            tls =
-                    new ClientTlsConfig(
-                            tls.caCertificates(),
-                            certificate,
-                            key,
-                            tls.insecureSkipVerify(),
-                            tls.required());
+            this.certificate = certificate;
+            this.key = key;
             return this;
         }
 
         /** Uses TLS for endpoints without a scheme, even if no other TLS option is set. */
         public Builder requireTls() {
-            tls =
-                    new ClientTlsConfig(
-                            tls.caCertificates(),
-                            tls.certificate(),
-                            tls.key(),
-                            tls.insecureSkipVerify(),
-                            true);
+            requireTls = true;
             return this;
         }
 
@@ -559,13 +552,7 @@ public final class Client implements AutoCloseable {
          * tests.
          */
         public Builder insecureSkipVerify() {
-            tls =
-                    new ClientTlsConfig(
-                            tls.caCertificates(),
-                            tls.certificate(),
-                            tls.key(),
-                            true,
-                            tls.required());
+            insecureSkipVerify = true;
             return this;
         }
 
@@ -580,7 +567,7 @@ public final class Client implements AutoCloseable {
         private static CompletableFuture<String> logIn(
                 ClusterConnections connections, AuthenticateRequest request, Duration timeout) {
             return RetryingCall.start(
-                            UnaryRpc.AUTHENTICATE,
+                            UnaryRpc.idempotent(AuthGrpc.getAuthenticateMethod()),
                             request,
                             AuthenticateResponse::getToken,
                             connections,
@@ -610,6 +597,9 @@ public final class Client implements AutoCloseable {
                 throw new IllegalArgumentException("a user and a token are mutually exclusive");
             }
             List<Endpoint> servers = endpoints.stream().map(Endpoint::parse).toList();
+            var tls =
+                    new ClientTlsConfig(
+                            caCertificates, certificate, key, insecureSkipVerify, requireTls);
             List<ManagedChannel> channels =
                     servers.stream()
                             .map(server -> ChannelFactory.open(server, tls, connectTimeout))

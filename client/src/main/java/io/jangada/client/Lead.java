@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.CampaignResponse;
+import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3electionpb.LeaderKey;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.LeaderResponse;
@@ -45,7 +46,7 @@ public final class Lead implements AutoCloseable {
                                             .setValue(ByteString.copyFromUtf8(value))
                                             .build();
                             return caller.call(
-                                    UnaryRpc.CAMPAIGN,
+                                    UnaryRpc.waiting(ElectionGrpc.getCampaignMethod()),
                                     request,
                                     (CampaignResponse response) -> {
                                         leader.set(response.getLeader());
@@ -63,15 +64,12 @@ public final class Lead implements AutoCloseable {
                 LeaderRequest.newBuilder().setName(namespace.prefixedName(name)).build();
         try {
             return Optional.of(
-                    Client.await(
-                            client.async()
-                                    .call(
-                                            UnaryRpc.LEADER,
-                                            request,
-                                            (LeaderResponse response) ->
-                                                    namespace.stripPrefix(
-                                                            ProtoMapper.fromProto(
-                                                                    response.getKv())))));
+                    client.call(
+                            UnaryRpc.idempotent(ElectionGrpc.getLeaderMethod()),
+                            request,
+                            (LeaderResponse response) ->
+                                    namespace.stripPrefix(
+                                            ProtoMapper.fromProto(response.getKv()))));
         } catch (CallException failure) {
             if (String.valueOf(failure.getMessage()).endsWith("election: no leader")) {
                 return Optional.empty();
@@ -96,8 +94,7 @@ public final class Lead implements AutoCloseable {
                         .setLeader(leader)
                         .setValue(ByteString.copyFromUtf8(value))
                         .build();
-        boolean unused =
-                Client.await(client.async().call(UnaryRpc.PROCLAIM, request, ignored -> true));
+        client.call(UnaryRpc.inSession(ElectionGrpc.getProclaimMethod()), request, ignored -> true);
     }
 
     /**

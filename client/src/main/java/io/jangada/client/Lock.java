@@ -2,6 +2,7 @@ package io.jangada.client;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.api.v3lockpb.LockResponse;
 
@@ -46,7 +47,7 @@ public final class Lock implements AutoCloseable {
                                             .setLease(lease)
                                             .build();
                             return caller.call(
-                                    UnaryRpc.LOCK,
+                                    UnaryRpc.waiting(LockGrpc.getLockMethod()),
                                     request,
                                     (LockResponse response) -> {
                                         revision.set(response.getHeader().getRevision());

@@ -1,5 +1,8 @@
 package io.jangada.client;
 
+import static io.jangada.client.UnaryRpc.idempotent;
+import static io.jangada.client.UnaryRpc.once;
+
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.AlarmRequest.AlarmAction;
 import io.jangada.api.etcdserverpb.AlarmType;
@@ -7,6 +10,7 @@ import io.jangada.api.etcdserverpb.DefragmentRequest;
 import io.jangada.api.etcdserverpb.DowngradeRequest;
 import io.jangada.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import io.jangada.api.etcdserverpb.HashKVRequest;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.client.Result.Header;
 
 import java.util.ArrayList;
@@ -73,8 +77,10 @@ public final class Maintenance {
                             .setAlarm(AlarmType.valueOf(alarm.name()))
                             .build();
             Alarms response =
-                    Client.await(
-                            client.async().call(UnaryRpc.ALARM, request, ProtoMapper::fromProto));
+                    client.call(
+                            idempotent(MaintenanceGrpc.getAlarmMethod()),
+                            request,
+                            ProtoMapper::fromProto);
             header = response.header();
             cleared.addAll(response.alarms());
         }
@@ -86,11 +92,8 @@ public final class Maintenance {
      */
     public void defragment(String endpoint) {
         DefragmentRequest request = DefragmentRequest.getDefaultInstance();
-        boolean unused =
-                Client.await(
-                        client.pinnedTo(endpoint)
-                                .async()
-                                .call(UnaryRpc.DEFRAGMENT, request, ignored -> true));
+        client.pinnedTo(endpoint)
+                .call(once(MaintenanceGrpc.getDefragmentMethod()), request, ignored -> true);
     }
 
     /**
@@ -100,10 +103,11 @@ public final class Maintenance {
      */
     public Sum hashKv(String endpoint, long revision) {
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return Client.await(
-                client.pinnedTo(endpoint)
-                        .async()
-                        .call(UnaryRpc.HASH_KV, request, ProtoMapper::fromProto));
+        return client.pinnedTo(endpoint)
+                .call(
+                        idempotent(MaintenanceGrpc.getHashKVMethod()),
+                        request,
+                        ProtoMapper::fromProto);
     }
 
     /**
@@ -126,7 +130,7 @@ public final class Maintenance {
                         .setAction(DowngradeAction.valueOf(action.name()))
                         .setVersion(target)
                         .build();
-        return Client.await(
-                client.async().call(UnaryRpc.DOWNGRADE, request, ProtoMapper::fromProto));
+        return client.call(
+                once(MaintenanceGrpc.getDowngradeMethod()), request, ProtoMapper::fromProto);
     }
 }

@@ -187,7 +187,7 @@ final class RetryingCall<Q, R, T> {
         return write != null
                 ? write.attemptNanos(slowAttempts, now, deadlineNanos)
                 : retry.attemptNanos(
-                        rpc.idempotent(),
+                        rpc.isIdempotent(),
                         connections.endpoints().count(),
                         slowAttempts,
                         now,
@@ -352,7 +352,7 @@ final class RetryingCall<Q, R, T> {
         return write != null
                 ? write.decide(failure, attempts, now, deadlineNanos, jitter())
                 : retry.decide(
-                        rpc.idempotent(),
+                        rpc.isIdempotent(),
                         failure,
                         attempts,
                         connections.endpoints().count(),

@@ -1,8 +1,10 @@
 package io.jangada.client;
 
+import io.grpc.MethodDescriptor;
 import io.jangada.api.authpb.UserAddOptions;
 import io.jangada.api.etcdserverpb.AuthDisableRequest;
 import io.jangada.api.etcdserverpb.AuthEnableRequest;
+import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
 import io.jangada.api.etcdserverpb.AuthRoleDeleteRequest;
 import io.jangada.api.etcdserverpb.AuthRoleGetRequest;
@@ -17,9 +19,11 @@ import io.jangada.api.etcdserverpb.AuthUserGetRequest;
 import io.jangada.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.jangada.api.etcdserverpb.AuthUserListRequest;
 import io.jangada.api.etcdserverpb.AuthUserRevokeRoleRequest;
+import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.client.Result.Header;
 
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Manages authentication, users and roles. Obtain it from {@link Client#users}.
@@ -58,29 +62,20 @@ public final class Users {
 
     /** Enables authentication. A user {@code root} with the role {@code root} must exist. */
     public Header enable() {
-        return Client.await(
-                client.call(
-                        UnaryRpc.AUTH_ENABLE,
-                        AuthEnableRequest.getDefaultInstance(),
-                        AuthProtoMapper::fromProto));
+        AuthEnableRequest request = AuthEnableRequest.getDefaultInstance();
+        return change(AuthGrpc.getAuthEnableMethod(), request, reply -> reply.getHeader());
     }
 
     /** Disables authentication. */
     public Header disable() {
-        return Client.await(
-                client.call(
-                        UnaryRpc.AUTH_DISABLE,
-                        AuthDisableRequest.getDefaultInstance(),
-                        AuthProtoMapper::fromProto));
+        AuthDisableRequest request = AuthDisableRequest.getDefaultInstance();
+        return change(AuthGrpc.getAuthDisableMethod(), request, reply -> reply.getHeader());
     }
 
     /** Returns whether authentication is enabled. */
     public Status status() {
-        return Client.await(
-                client.call(
-                        UnaryRpc.AUTH_STATUS,
-                        AuthStatusRequest.getDefaultInstance(),
-                        AuthProtoMapper::fromProto));
+        AuthStatusRequest request = AuthStatusRequest.getDefaultInstance();
+        return read(AuthGrpc.getAuthStatusMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Adds a user without roles. */
@@ -97,14 +92,13 @@ public final class Users {
     }
 
     private Header add(AuthUserAddRequest.Builder request) {
-        return Client.await(
-                client.call(UnaryRpc.USER_ADD, request.build(), AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getUserAddMethod(), request.build(), reply -> reply.getHeader());
     }
 
     /** Deletes a user. */
     public Header delete(String user) {
         AuthUserDeleteRequest request = AuthUserDeleteRequest.newBuilder().setName(user).build();
-        return Client.await(client.call(UnaryRpc.USER_DELETE, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getUserDeleteMethod(), request, reply -> reply.getHeader());
     }
 
     /** Changes a user's password. Clients that logged in with the old one must log in again. */
@@ -114,64 +108,57 @@ public final class Users {
                         .setName(user)
                         .setPassword(password)
                         .build();
-        return Client.await(
-                client.call(UnaryRpc.USER_PASSWORD, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getUserChangePasswordMethod(), request, reply -> reply.getHeader());
     }
 
     /** Lists the roles of a user. */
     public Names rolesOf(String user) {
         AuthUserGetRequest request = AuthUserGetRequest.newBuilder().setName(user).build();
-        return Client.await(client.call(UnaryRpc.USER_GET, request, AuthProtoMapper::fromProto));
+        return read(AuthGrpc.getUserGetMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Lists all users. */
     public Names all() {
-        return Client.await(
-                client.call(
-                        UnaryRpc.USER_LIST,
-                        AuthUserListRequest.getDefaultInstance(),
-                        AuthProtoMapper::fromProto));
+        AuthUserListRequest request = AuthUserListRequest.getDefaultInstance();
+        return read(AuthGrpc.getUserListMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Grants a role to a user. */
     public Header grantRole(String user, String role) {
         AuthUserGrantRoleRequest request =
                 AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
-        return Client.await(client.call(UnaryRpc.USER_GRANT, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getUserGrantRoleMethod(), request, reply -> reply.getHeader());
     }
 
     /** Revokes a role from a user. */
     public Header revokeRole(String user, String role) {
         AuthUserRevokeRoleRequest request =
                 AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build();
-        return Client.await(client.call(UnaryRpc.USER_REVOKE, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getUserRevokeRoleMethod(), request, reply -> reply.getHeader());
     }
 
     /** Adds a role without permissions. */
     public Header addRole(String role) {
         AuthRoleAddRequest request = AuthRoleAddRequest.newBuilder().setName(role).build();
-        return Client.await(client.call(UnaryRpc.ROLE_ADD, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getRoleAddMethod(), request, reply -> reply.getHeader());
     }
 
     /** Deletes a role and revokes it from all users. */
     public Header deleteRole(String role) {
         AuthRoleDeleteRequest request = AuthRoleDeleteRequest.newBuilder().setRole(role).build();
-        return Client.await(client.call(UnaryRpc.ROLE_DELETE, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getRoleDeleteMethod(), request, reply -> reply.getHeader());
     }
 
     /** Returns the permissions of a role. */
     public Role role(String name) {
         AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(name).build();
-        return Client.await(client.call(UnaryRpc.ROLE_GET, request, AuthProtoMapper::fromProto));
+        return read(AuthGrpc.getRoleGetMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Lists all roles. */
     public Names roles() {
-        return Client.await(
-                client.call(
-                        UnaryRpc.ROLE_LIST,
-                        AuthRoleListRequest.getDefaultInstance(),
-                        AuthProtoMapper::fromProto));
+        AuthRoleListRequest request = AuthRoleListRequest.getDefaultInstance();
+        return read(AuthGrpc.getRoleListMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Grants a permission to a role, replacing any permission for exactly the same range. */
@@ -181,7 +168,7 @@ public final class Users {
                         .setName(role)
                         .setPerm(AuthProtoMapper.toProto(permission))
                         .build();
-        return Client.await(client.call(UnaryRpc.ROLE_GRANT, request, AuthProtoMapper::fromProto));
+        return change(AuthGrpc.getRoleGrantPermissionMethod(), request, reply -> reply.getHeader());
     }
 
     /** Revokes the role's permission for exactly this range. */
@@ -192,6 +179,17 @@ public final class Users {
                         .setKey(range.key())
                         .setRangeEnd(range.end())
                         .build();
-        return Client.await(client.call(UnaryRpc.ROLE_REVOKE, request, AuthProtoMapper::fromProto));
+        return change(
+                AuthGrpc.getRoleRevokePermissionMethod(), request, reply -> reply.getHeader());
+    }
+
+    private <Q, R, T> T read(MethodDescriptor<Q, R> method, Q request, Function<R, T> mapper) {
+        return Client.await(client.call(UnaryRpc.idempotent(method), request, mapper));
+    }
+
+    private <Q, R> Header change(
+            MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
+        return ProtoMapper.fromProto(
+                Client.await(client.call(UnaryRpc.inSession(method), request, header)));
     }
 }

@@ -213,7 +213,7 @@ public final class CommandRunner {
 
     private static void rejectTableFormat(ResultPrinter printer) {
         if (printer instanceof TablePrinter) {
-            throw TablePrinter.unsupported();
+            throw printer.unsupported();
         }
     }
 
@@ -230,14 +230,14 @@ public final class CommandRunner {
                 };
         try (Client client = connect(settings)) {
             switch (operation) {
-                case Operation.Put put -> printer.put(client.put(put));
+                case Operation.Put put -> printer.result(client.put(put));
                 case Operation.Get get ->
-                        printer.get(
+                        printer.result(
                                 flags.isEnabled("--stream")
                                         ? client.getStreamed(get)
                                         : client.get(get));
-                case Operation.Delete delete -> printer.delete(client.delete(delete));
-                case Operation.Txn txn -> printer.txn(client.txn(txn));
+                case Operation.Delete delete -> printer.result(client.delete(delete));
+                case Operation.Txn txn -> printer.result(client.txn(txn));
             }
         }
     }

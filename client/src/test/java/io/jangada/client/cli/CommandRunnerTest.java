@@ -210,7 +210,7 @@ final class CommandRunnerTest {
         KeyValue leased =
                 new KeyValue(ByteText.toByteString("k"), ByteText.toByteString("v"), 1, 1, 1, 0xab);
         Result.Get got = new Result.Get(header, List.of(leased), false, 1);
-        assertThat(printed("fields", printer -> printer.get(got)))
+        assertThat(printed("fields", printer -> printer.result(got)))
                 .contains("\"Lease\" : 00000000000000ab\n");
     }
 

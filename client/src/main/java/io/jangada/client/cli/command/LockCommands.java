@@ -102,7 +102,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     }
 
     private void printKey(Client client, ByteString key) {
-        printer.get(client.get(Operation.Get.of(Range.key(key))));
+        printer.result(client.get(Operation.Get.of(Range.key(key))));
     }
 
     private static CommandException awaitLoss(CompletableFuture<CallException> lost, String message)

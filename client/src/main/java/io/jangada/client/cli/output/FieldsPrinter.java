@@ -13,48 +13,40 @@ import io.jangada.client.VersionedStatus;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Prints results for {@code --write-out=fields}: one {@code "Name" : value} per line. */
+/**
+ * Prints results for {@code --write-out=fields}: one {@code "Name" : value} per line. As in
+ * etcdctl, users have no such format.
+ */
 record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrinter {
-
     @Override
-    public void put(Result.Put result) {
-        header(result.header());
-        result.previous().ifPresent(kv -> keyValue("Prev", kv));
+    public String format() {
+        return "fields";
     }
 
     @Override
-    public void get(Result.Get result) {
+    public void result(Result result) {
         header(result.header());
-        result.kvs().forEach(kv -> keyValue("", kv));
-        field("More", Boolean.toString(result.more()));
-        field("Count", Long.toString(result.count()));
-    }
-
-    @Override
-    public void delete(Result.Delete result) {
-        header(result.header());
-        field("Deleted", Long.toString(result.deleted()));
-        result.previous().forEach(kv -> keyValue("Prev", kv));
-    }
-
-    @Override
-    public void txn(Result.Txn result) {
-        header(result.header());
-        field("Succeeded", Boolean.toString(result.succeeded()));
-        for (Result part : result.results()) {
-            switch (part) {
-                case Result.Put put -> put(put);
-                case Result.Get get -> get(get);
-                case Result.Delete delete -> delete(delete);
-                case Result.Txn txn -> txn(txn);
-                case Result.Compact ignored -> {}
+        switch (result) {
+            case Result.Put put -> put.previous().ifPresent(kv -> keyValue("Prev", kv));
+            case Result.Get get -> {
+                get.kvs().forEach(kv -> keyValue("", kv));
+                field("More", get.more());
+                field("Count", get.count());
             }
+            case Result.Delete delete -> {
+                field("Deleted", delete.deleted());
+                delete.previous().forEach(kv -> keyValue("Prev", kv));
+            }
+            case Result.Txn txn -> {
+                field("Succeeded", txn.succeeded());
+                txn.results().forEach(this::result);
+            }
+            case Result.Compact ignored -> {}
         }
     }
 
@@ -66,7 +58,7 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
             quoted("Name", member.name());
             member.peerUrls().forEach(url -> quoted("PeerURL", url));
             member.clientUrls().forEach(url -> quoted("ClientURL", url));
-            field("IsLearner", Boolean.toString(member.learner()));
+            field("IsLearner", member.learner());
             console.out("\n");
         }
     }
@@ -87,7 +79,7 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
     public void leaseGranted(Lease result) {
         header(result.header());
         field("ID", lease(result.id()));
-        field("TTL", Long.toString(result.ttl()));
+        field("TTL", result.ttl());
     }
 
     @Override
@@ -103,7 +95,7 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
     @Override
     public void leaseTimeToLive(Lease.Left result, boolean keys) {
         leaseGranted(new Lease(result.header(), result.id(), result.ttl()));
-        field("GrantedTTL", Long.toString(result.grantedTtl()));
+        field("GrantedTTL", result.grantedTtl());
         result.keys().forEach(key -> field("Key", ByteText.quote(ByteText.of(key))));
     }
 
@@ -126,28 +118,13 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
     @Override
     public void authStatus(Users.Status result) {
         header(result.header());
-        field("Enabled", Boolean.toString(result.enabled()));
+        field("Enabled", result.enabled());
         field("AuthRevision", Long.toUnsignedString(result.revision()));
     }
 
     @Override
     public void authChanged(String sentence, Header result) {
         header(result);
-    }
-
-    @Override
-    public void users(Users.Names result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void userRoles(String user, Users.Names result) {
-        throw unsupported();
-    }
-
-    /** etcdctl has no fields format for these results either. */
-    private static CommandException unsupported() {
-        return new CommandException("fields not supported as output format");
     }
 
     @Override
@@ -177,23 +154,23 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
             header(status.header());
             quoted("Version", status.version());
             quoted("StorageVersion", status.storageVersion());
-            field("DBSize", Long.toString(status.dbSize()));
-            field("DBSizeInUse", Long.toString(status.dbSizeInUse()));
-            field("DBSizeQuota", Long.toString(status.dbSizeQuota()));
+            field("DBSize", status.dbSize());
+            field("DBSizeInUse", status.dbSizeInUse());
+            field("DBSizeQuota", status.dbSizeQuota());
             field("Leader", Long.toUnsignedString(status.leader()));
-            field("IsLearner", Boolean.toString(status.learner()));
+            field("IsLearner", status.learner());
             field("RaftIndex", Long.toUnsignedString(status.raftIndex()));
             field("RaftTerm", Long.toUnsignedString(status.raftTerm()));
             field("RaftAppliedIndex", Long.toUnsignedString(status.raftAppliedIndex()));
             field("Errors", ByteText.of("[" + String.join(" ", status.errors()) + "]"));
             field("Endpoint", ByteText.quote(result.endpoint()));
             quoted("DowngradeTargetVersion", status.downgradeTargetVersion());
-            field("DowngradeEnabled", Boolean.toString(status.downgradeEnabled()));
+            field("DowngradeEnabled", status.downgradeEnabled());
             VersionedStatus versioned = result.versioned();
             if (versioned.hasVersions()) {
                 quoted("JangadaVersion", versioned.jangadaVersion());
-                field("JangadaClusterVersion", Integer.toString(versioned.clusterVersion()));
-                field("JangadaMaxClusterVersion", Integer.toString(versioned.maxClusterVersion()));
+                field("JangadaClusterVersion", versioned.clusterVersion());
+                field("JangadaMaxClusterVersion", versioned.maxClusterVersion());
             }
             console.out("\n");
         }
@@ -203,7 +180,7 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
     public void endpointHealths(List<EndpointHealth> results) {
         for (EndpointHealth health : results) {
             field("Endpoint", ByteText.quote(health.endpoint()));
-            field("Health", Boolean.toString(health.error() == null));
+            field("Health", health.error() == null);
             field("Took", ByteText.formatDuration(health.tookNanos()));
             field("Error", Objects.requireNonNullElse(health.error(), ""));
             console.out("\n");
@@ -225,8 +202,8 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
         for (EndpointHash result : results) {
             header(result.hash().header());
             field("Endpoint", ByteText.quote(result.endpoint()));
-            field("Hash", Long.toString(result.hash().value()));
-            field("HashRevision", Long.toString(result.hash().revision()));
+            field("Hash", result.hash().value());
+            field("HashRevision", result.hash().revision());
             console.out("\n");
         }
     }
@@ -241,16 +218,16 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
         field("ClusterID", id(header.clusterId()));
         field("MemberID", id(header.memberId()));
         if (header.revision() > 0) { // Some responses have no revision.
-            field("Revision", Long.toString(header.revision()));
+            field("Revision", header.revision());
         }
         field("RaftTerm", Long.toUnsignedString(header.term()));
     }
 
     private void keyValue(String prefix, KeyValue kv) {
         field(prefix + "Key", ByteText.quote(ByteText.of(kv.key())));
-        field(prefix + "CreateRevision", Long.toString(kv.createRevision()));
-        field(prefix + "ModRevision", Long.toString(kv.modRevision()));
-        field(prefix + "Version", Long.toString(kv.version()));
+        field(prefix + "CreateRevision", kv.createRevision());
+        field(prefix + "ModRevision", kv.modRevision());
+        field(prefix + "Version", kv.version());
         field(prefix + "Value", ByteText.quote(ByteText.of(kv.value())));
         field(prefix + "Lease", lease(kv.lease()));
     }
@@ -267,7 +244,7 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
         field(name, ByteText.quote(ByteText.of(characters)));
     }
 
-    private void field(String name, String value) {
+    private void field(String name, Object value) {
         console.out("\"" + name + "\" : " + value + "\n");
     }
 }

@@ -6,7 +6,6 @@ import io.jangada.client.cli.text.ByteText;
 
 import java.util.Base64;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -18,18 +17,24 @@ public final class JsonObjectWriter {
 
     private final StringBuilder text = new StringBuilder("{");
 
-    static String object(Consumer<JsonObjectWriter> fields) {
-        JsonObjectWriter json = new JsonObjectWriter();
-        fields.accept(json);
-        return json.text.append('}').toString();
+    static JsonObjectWriter object() {
+        return new JsonObjectWriter();
     }
 
-    static <T> String array(List<T> values, Function<T, String> element) {
-        return values.stream().map(element).collect(Collectors.joining(",", "[", "]"));
+    @Override
+    public String toString() {
+        return text + "}";
     }
 
-    /** Writes a field even if its value is zero. The value must already be JSON. */
-    JsonObjectWriter raw(String name, String json) {
+    static <T> String array(List<T> values, Function<T, ?> element) {
+        return values.stream()
+                .map(element)
+                .map(Object::toString)
+                .collect(Collectors.joining(",", "[", "]"));
+    }
+
+    /** Writes a field even if its value is zero. Its string form must be JSON. */
+    JsonObjectWriter raw(String name, Object json) {
         text.append(text.length() == 1 ? "" : ",");
         text.append('"').append(name).append("\":").append(json);
         return this;
@@ -59,7 +64,7 @@ public final class JsonObjectWriter {
         return characters.isEmpty() ? this : raw(name, quote(characters));
     }
 
-    <T> JsonObjectWriter list(String name, List<T> values, Function<T, String> element) {
+    <T> JsonObjectWriter list(String name, List<T> values, Function<T, ?> element) {
         return values.isEmpty() ? this : raw(name, array(values, element));
     }
 

@@ -1,5 +1,8 @@
 package io.jangada.client.cli.output;
 
+import static io.jangada.client.cli.output.JsonObjectWriter.array;
+import static io.jangada.client.cli.output.JsonObjectWriter.object;
+
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
@@ -16,52 +19,43 @@ import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Prints results for {@code --write-out=json}: one JSON document per result, on one line. */
 record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter {
-
     @Override
-    public void put(Result.Put result) {
-        line(json(result));
-    }
-
-    @Override
-    public void get(Result.Get result) {
-        line(json(result));
+    public String format() {
+        return "json";
     }
 
     @Override
-    public void delete(Result.Delete result) {
+    public void result(Result result) {
         line(json(result));
     }
 
-    @Override
-    public void txn(Result.Txn result) {
-        line(json(result));
+    private static JsonObjectWriter json(Result result) {
+        JsonObjectWriter json = response(result.header());
+        return switch (result) {
+            case Result.Put put -> withPrevious(json, put.previous());
+            case Result.Get get ->
+                    json.list("kvs", get.kvs(), JsonPrinter::keyValue)
+                            .bool("more", get.more())
+                            .number("count", get.count());
+            case Result.Delete delete ->
+                    json.number("deleted", delete.deleted())
+                            .list("prev_kvs", delete.previous(), JsonPrinter::keyValue);
+            case Result.Txn txn ->
+                    json.bool("succeeded", txn.succeeded())
+                            .list("responses", txn.results(), JsonPrinter::responseOp);
+            case Result.Compact ignored -> json;
+        };
     }
 
-    private static String json(Result result) {
-        return JsonObjectWriter.object(json -> {
-            json.raw("header", header(result.header()));
-            switch (result) {
-                case Result.Put put ->
-                        put.previous().ifPresent(kv -> json.raw("prev_kv", keyValue(kv)));
-                case Result.Get get ->
-                        json.list("kvs", get.kvs(), JsonPrinter::keyValue)
-                                .bool("more", get.more())
-                                .number("count", get.count());
-                case Result.Delete delete ->
-                        json.number("deleted", delete.deleted())
-                                .list("prev_kvs", delete.previous(), JsonPrinter::keyValue);
-                case Result.Txn txn ->
-                        json.bool("succeeded", txn.succeeded())
-                                .list("responses", txn.results(), JsonPrinter::responseOp);
-                case Result.Compact ignored -> {}
-            }
-        });
+    private static JsonObjectWriter withPrevious(JsonObjectWriter json, Optional<KeyValue> kv) {
+        return kv.isPresent() ? json.raw("prev_kv", keyValue(kv.get())) : json;
     }
 
-    private static String responseOp(Result result) {
+    private static JsonObjectWriter responseOp(Result result) {
         String name =
                 switch (result) {
                     case Result.Put ignored -> "response_put";
@@ -72,27 +66,25 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
                             throw new IllegalStateException(
                                     "a transaction cannot contain a compaction");
                 };
-        String response = JsonObjectWriter.object(json -> json.raw(name, json(result)));
-        return JsonObjectWriter.object(json -> json.raw("Response", response));
+        return object().raw("Response", object().raw(name, json(result)));
     }
 
-    private static String keyValue(KeyValue kv) {
-        return JsonObjectWriter.object(json ->
-                json.bytes("key", kv.key())
-                        .number("create_revision", kv.createRevision())
-                        .number("mod_revision", kv.modRevision())
-                        .number("version", kv.version())
-                        .bytes("value", kv.value())
-                        .number("lease", kv.lease()));
+    private static JsonObjectWriter keyValue(KeyValue kv) {
+        return object().bytes("key", kv.key())
+                .number("create_revision", kv.createRevision())
+                .number("mod_revision", kv.modRevision())
+                .number("version", kv.version())
+                .bytes("value", kv.value())
+                .number("lease", kv.lease());
     }
 
-    private static String header(Header header) {
-        return JsonObjectWriter.object(json -> writeHeaderFields(json, header));
+    private static JsonObjectWriter response(Header header) {
+        return object().raw("header", header(header));
     }
 
-    /** Writes the header fields into {@code json}. Lease responses have them at the top level. */
-    private static JsonObjectWriter writeHeaderFields(JsonObjectWriter json, Header header) {
-        return json.unsigned("cluster_id", header.clusterId())
+    /** Lease responses have these fields at the top level. */
+    private static JsonObjectWriter header(Header header) {
+        return object().unsigned("cluster_id", header.clusterId())
                 .unsigned("member_id", header.memberId())
                 .number("revision", header.revision())
                 .unsigned("raft_term", header.term());
@@ -100,86 +92,68 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
 
     @Override
     public void leaseGranted(Lease result) {
-        line(
-                JsonObjectWriter.object(
-                        json -> lease(json, result).raw("Error", JsonObjectWriter.quote(""))));
+        line(lease(result).raw("Error", JsonObjectWriter.quote("")));
     }
 
     @Override
     public void leaseRenewed(Lease result) {
-        line(JsonObjectWriter.object(json -> lease(json, result)));
+        line(lease(result));
     }
 
-    private static JsonObjectWriter lease(JsonObjectWriter json, Lease lease) {
-        return writeHeaderFields(json, lease.header())
-                .raw("ID", Long.toString(lease.id()))
-                .raw("TTL", Long.toString(lease.ttl()));
+    private static JsonObjectWriter lease(Lease lease) {
+        return header(lease.header()).raw("ID", lease.id()).raw("TTL", lease.ttl());
     }
 
     @Override
     public void leaseRevoked(long id, Header result) {
-        line(JsonObjectWriter.object(json -> json.raw("header", header(result))));
+        line(response(result));
     }
 
     @Override
     public void leaseTimeToLive(Lease.Left result, boolean keys) {
         String attached =
-                result.keys().isEmpty()
-                        ? "null"
-                        : JsonObjectWriter.array(result.keys(), JsonObjectWriter::base64);
+                result.keys().isEmpty() ? "null" : array(result.keys(), JsonObjectWriter::base64);
         line(
-                JsonObjectWriter.object(json ->
-                        writeHeaderFields(json, result.header())
-                                .raw("id", Long.toString(result.id()))
-                                .raw("ttl", Long.toString(result.ttl()))
-                                .raw("granted-ttl", Long.toString(result.grantedTtl()))
-                                .raw("keys", attached)));
+                header(result.header())
+                        .raw("id", result.id())
+                        .raw("ttl", result.ttl())
+                        .raw("granted-ttl", result.grantedTtl())
+                        .raw("keys", attached));
     }
 
     @Override
     public void leases(Lease.All result) {
-        String ids =
-                JsonObjectWriter.array(
-                        result.ids(),
-                        id -> JsonObjectWriter.object(json -> json.raw("id", Long.toString(id))));
-        line(
-                JsonObjectWriter.object(
-                        json -> writeHeaderFields(json, result.header()).raw("leases", ids)));
+        String ids = array(result.ids(), id -> object().raw("id", id));
+        line(header(result.header()).raw("leases", ids));
     }
 
     @Override
     public void events(Watch.Events result) {
         line(
-                JsonObjectWriter.object(json ->
-                        json.raw("Header", header(result.header()))
-                                .raw(
-                                        "Events",
-                                        JsonObjectWriter.array(result.events(), JsonPrinter::event))
-                                .raw("CompactRevision", "0")
-                                .raw("Canceled", "false")
-                                .raw("Created", "false")));
+                object().raw("Header", header(result.header()))
+                        .raw("Events", array(result.events(), JsonPrinter::event))
+                        .raw("CompactRevision", "0")
+                        .raw("Canceled", "false")
+                        .raw("Created", "false"));
     }
 
-    private static String event(Watch.Event event) {
-        return JsonObjectWriter.object(json -> {
-            json.number("type", event.kind() == Watch.Kind.DELETE ? 1 : 0)
-                    .raw("kv", keyValue(event.kv()));
-            event.previous().ifPresent(kv -> json.raw("prev_kv", keyValue(kv)));
-        });
+    private static JsonObjectWriter event(Watch.Event event) {
+        int type = event.kind() == Watch.Kind.DELETE ? 1 : 0;
+        return withPrevious(
+                object().number("type", type).raw("kv", keyValue(event.kv())), event.previous());
     }
 
     @Override
     public void authStatus(Users.Status result) {
         line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", header(result.header()))
-                                .bool("enabled", result.enabled())
-                                .unsigned("authRevision", result.revision())));
+                response(result.header())
+                        .bool("enabled", result.enabled())
+                        .unsigned("authRevision", result.revision()));
     }
 
     @Override
     public void authChanged(String sentence, Header result) {
-        line(JsonObjectWriter.object(json -> json.raw("header", header(result))));
+        line(response(result));
     }
 
     @Override
@@ -198,18 +172,12 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
     }
 
     private void names(String field, Users.Names result) {
-        line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", header(result.header()))
-                                .list(field, result.names(), JsonObjectWriter::quote)));
+        line(response(result.header()).list(field, result.names(), JsonObjectWriter::quote));
     }
 
     @Override
     public void role(String name, Users.Role result) {
-        line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", header(result.header()))
-                                .list("perm", result.permissions(), JsonPrinter::permission)));
+        line(response(result.header()).list("perm", result.permissions(), JsonPrinter::permission));
     }
 
     private static int number(Permission.Type type) {
@@ -220,29 +188,26 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
         };
     }
 
-    private static String permission(Permission permission) {
-        return JsonObjectWriter.object(json ->
-                json.number("permType", number(permission.type()))
-                        .bytes("key", permission.range().key())
-                        .bytes("range_end", permission.range().end()));
+    private static JsonObjectWriter permission(Permission permission) {
+        return object().number("permType", number(permission.type()))
+                .bytes("key", permission.range().key())
+                .bytes("range_end", permission.range().end());
     }
 
     @Override
     public void members(Members result) {
         line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", membersHeader(result.header()))
-                                .list("members", result.members(), this::member)));
+                object().raw("header", membersHeader(result.header()))
+                        .list("members", result.members(), this::member));
     }
 
     @Override
     public void memberAdded(String name, List<String> urls, Members.Added result) {
         Members all = result.all();
         line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", membersHeader(all.header()))
-                                .raw("member", member(result.member()))
-                                .list("members", all.members(), this::member)));
+                object().raw("header", membersHeader(all.header()))
+                        .raw("member", member(result.member()))
+                        .list("members", all.members(), this::member));
     }
 
     @Override
@@ -250,24 +215,24 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
         members(result);
     }
 
-    private String membersHeader(Header header) {
+    private JsonObjectWriter membersHeader(Header header) {
         if (!hex) {
             return header(header);
         }
-        return JsonObjectWriter.object(json ->
-                json.raw("cluster_id", hexadecimal(header.clusterId()))
-                        .raw("member_id", hexadecimal(header.memberId()))
-                        .number("revision", header.revision())
-                        .unsigned("raft_term", header.term()));
+        return object().raw("cluster_id", hexadecimal(header.clusterId()))
+                .raw("member_id", hexadecimal(header.memberId()))
+                .number("revision", header.revision())
+                .unsigned("raft_term", header.term());
     }
 
-    private String member(Members.Member member) {
-        return JsonObjectWriter.object(json ->
-                (hex ? json.raw("ID", hexadecimal(member.id())) : json.unsigned("ID", member.id()))
-                        .string("name", member.name())
-                        .list("peerURLs", member.peerUrls(), JsonObjectWriter::quote)
-                        .list("clientURLs", member.clientUrls(), JsonObjectWriter::quote)
-                        .bool("isLearner", member.learner()));
+    private JsonObjectWriter member(Members.Member member) {
+        return (hex
+                        ? object().raw("ID", hexadecimal(member.id()))
+                        : object().unsigned("ID", member.id()))
+                .string("name", member.name())
+                .list("peerURLs", member.peerUrls(), JsonObjectWriter::quote)
+                .list("clientURLs", member.clientUrls(), JsonObjectWriter::quote)
+                .bool("isLearner", member.learner());
     }
 
     private static String hexadecimal(long id) {
@@ -276,104 +241,85 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
 
     @Override
     public void endpointStatuses(List<EndpointStatus> results) {
-        line(
-                JsonObjectWriter.array(
-                        results,
-                        result ->
-                                JsonObjectWriter.object(json ->
-                                        json.raw("Endpoint", endpoint(result.endpoint()))
-                                                .raw("Status", status(result.versioned())))));
+        line(array(results, JsonPrinter::status));
     }
 
-    private static String status(VersionedStatus versioned) {
-        MemberStatus status = versioned.status();
-        return JsonObjectWriter.object(json -> {
-            json.raw("header", header(status.header()))
-                    .string("version", status.version())
-                    .number("dbSize", status.dbSize())
-                    .unsigned("leader", status.leader())
-                    .unsigned("raftIndex", status.raftIndex())
-                    .unsigned("raftTerm", status.raftTerm())
-                    .unsigned("raftAppliedIndex", status.raftAppliedIndex())
-                    .list("errors", status.errors(), JsonObjectWriter::quote)
-                    .number("dbSizeInUse", status.dbSizeInUse())
-                    .bool("isLearner", status.learner())
-                    .string("storageVersion", status.storageVersion())
-                    .number("dbSizeQuota", status.dbSizeQuota());
-            if (status.downgradeInfo()) {
-                json.raw(
-                        "downgradeInfo",
-                        JsonObjectWriter.object(info ->
-                                info.bool("enabled", status.downgradeEnabled())
-                                        .string("targetVersion", status.downgradeTargetVersion())));
-            }
-            json.string("jangadaVersion", versioned.jangadaVersion())
-                    .number("jangadaClusterVersion", versioned.clusterVersion())
-                    .number("jangadaMaxClusterVersion", versioned.maxClusterVersion());
-        });
+    private static JsonObjectWriter status(EndpointStatus result) {
+        VersionedStatus versioned = result.versioned();
+        MemberStatus status = result.status();
+        JsonObjectWriter json =
+                response(status.header())
+                        .string("version", status.version())
+                        .number("dbSize", status.dbSize())
+                        .unsigned("leader", status.leader())
+                        .unsigned("raftIndex", status.raftIndex())
+                        .unsigned("raftTerm", status.raftTerm())
+                        .unsigned("raftAppliedIndex", status.raftAppliedIndex())
+                        .list("errors", status.errors(), JsonObjectWriter::quote)
+                        .number("dbSizeInUse", status.dbSizeInUse())
+                        .bool("isLearner", status.learner())
+                        .string("storageVersion", status.storageVersion())
+                        .number("dbSizeQuota", status.dbSizeQuota());
+        if (status.downgradeInfo()) {
+            json.raw(
+                    "downgradeInfo",
+                    object().bool("enabled", status.downgradeEnabled())
+                            .string("targetVersion", status.downgradeTargetVersion()));
+        }
+        json.string("jangadaVersion", versioned.jangadaVersion())
+                .number("jangadaClusterVersion", versioned.clusterVersion())
+                .number("jangadaMaxClusterVersion", versioned.maxClusterVersion());
+        return object().raw("Endpoint", endpoint(result.endpoint())).raw("Status", json);
     }
 
     @Override
     public void endpointHealths(List<EndpointHealth> results) {
-        line(JsonObjectWriter.array(results, JsonPrinter::health));
+        line(array(results, JsonPrinter::health));
     }
 
-    private static String health(EndpointHealth health) {
+    private static JsonObjectWriter health(EndpointHealth health) {
         String error = health.error();
-        return JsonObjectWriter.object(json -> {
-            json.raw("endpoint", endpoint(health.endpoint()))
-                    .raw("health", Boolean.toString(error == null))
-                    .string("took", ByteText.decode(ByteText.formatDuration(health.tookNanos())));
-            if (error != null) {
-                json.string("error", ByteText.decode(error));
-            }
-        });
+        return object().raw("endpoint", endpoint(health.endpoint()))
+                .raw("health", error == null)
+                .string("took", ByteText.decode(ByteText.formatDuration(health.tookNanos())))
+                .string("error", error == null ? "" : ByteText.decode(error));
     }
 
     @Override
     public void alarms(Maintenance.Alarms result) {
-        line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", header(result.header()))
-                                .list("alarms", result.alarms(), JsonPrinter::alarm)));
+        line(response(result.header()).list("alarms", result.alarms(), JsonPrinter::alarm));
     }
 
-    private static String alarm(Maintenance.Alarm alarm) {
-        return JsonObjectWriter.object(json ->
-                json.unsigned("memberID", alarm.memberId())
-                        .number("alarm", AlarmType.valueOf(alarm.name()).getNumber()));
+    private static JsonObjectWriter alarm(Maintenance.Alarm alarm) {
+        return object().unsigned("memberID", alarm.memberId())
+                .number("alarm", AlarmType.valueOf(alarm.name()).getNumber());
     }
 
     @Override
     public void downgrade(String action, Maintenance.ClusterVersion result) {
-        line(
-                JsonObjectWriter.object(json ->
-                        json.raw("header", header(result.header()))
-                                .string("version", result.version())));
+        line(response(result.header()).string("version", result.version()));
     }
 
     @Override
     public void endpointHashes(List<EndpointHash> results) {
-        line(JsonObjectWriter.array(results, JsonPrinter::hashKv));
+        line(array(results, JsonPrinter::hashKv));
     }
 
-    private static String hashKv(EndpointHash result) {
+    private static JsonObjectWriter hashKv(EndpointHash result) {
         Maintenance.Sum sum = result.hash();
-        String inner =
-                JsonObjectWriter.object(json ->
-                        json.raw("header", header(sum.header()))
-                                .number("hash", sum.value())
-                                .number("compact_revision", sum.compactRevision())
-                                .number("hash_revision", sum.revision()));
-        return JsonObjectWriter.object(
-                json -> json.raw("Endpoint", endpoint(result.endpoint())).raw("HashKV", inner));
+        JsonObjectWriter inner =
+                response(sum.header())
+                        .number("hash", sum.value())
+                        .number("compact_revision", sum.compactRevision())
+                        .number("hash_revision", sum.revision());
+        return object().raw("Endpoint", endpoint(result.endpoint())).raw("HashKV", inner);
     }
 
     private static String endpoint(String text) {
         return JsonObjectWriter.quote(ByteText.decode(text));
     }
 
-    private void line(String json) {
+    private void line(Object json) {
         console.out(json + "\n");
     }
 }

@@ -8,14 +8,11 @@ import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmResponse;
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.api.etcdserverpb.AuthRoleGetResponse;
-import io.jangada.api.etcdserverpb.AuthRoleListResponse;
 import io.jangada.api.etcdserverpb.AuthStatusResponse;
-import io.jangada.api.etcdserverpb.AuthUserGetResponse;
 import io.jangada.api.etcdserverpb.AuthUserListResponse;
 import io.jangada.api.etcdserverpb.DeleteRangeResponse;
 import io.jangada.api.etcdserverpb.DowngradeResponse;
 import io.jangada.api.etcdserverpb.LeaseGrantResponse;
-import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseRevokeResponse;
 import io.jangada.api.etcdserverpb.LeaseStatus;
@@ -40,15 +37,18 @@ import io.jangada.client.Result.Header;
 import io.jangada.client.Users;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 
 /**
  * Prints results for {@code --write-out=protobuf}: serialized response messages, without
- * separators.
+ * separators. No message holds the results of several endpoints.
  */
 record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
+    @Override
+    public String format() {
+        return "protobuf";
+    }
 
     private void print(MessageLite.Builder message) {
         console.out(message.build().toByteString().toString(ISO_8859_1));
@@ -75,23 +75,14 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
     }
 
     @Override
-    public void put(Result.Put result) {
-        print(toProto(result));
-    }
-
-    @Override
-    public void get(Result.Get result) {
-        print(toProto(result));
-    }
-
-    @Override
-    public void delete(Result.Delete result) {
-        print(toProto(result));
-    }
-
-    @Override
-    public void txn(Result.Txn result) {
-        print(toProto(result));
+    public void result(Result result) {
+        switch (result) {
+            case Result.Put put -> print(toProto(put));
+            case Result.Get get -> print(toProto(get));
+            case Result.Delete delete -> print(toProto(delete));
+            case Result.Txn txn -> print(toProto(txn));
+            case Result.Compact ignored -> {}
+        }
     }
 
     private static PutResponse.Builder toProto(Result.Put put) {
@@ -181,13 +172,10 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
                         .setTTL(result.ttl()));
     }
 
+    /** LeaseKeepAliveResponse serializes like LeaseGrantResponse. */
     @Override
     public void leaseRenewed(Lease result) {
-        print(
-                LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(header(result.header()))
-                        .setID(result.id())
-                        .setTTL(result.ttl()));
+        leaseGranted(result);
     }
 
     @Override
@@ -262,20 +250,15 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
                         .addAllUsers(result.names()));
     }
 
+    /** All lists of names serialize like AuthUserListResponse. */
     @Override
-    public void userRoles(String user, Users.Names result) {
-        print(
-                AuthUserGetResponse.newBuilder()
-                        .setHeader(header(result.header()))
-                        .addAllRoles(result.names()));
+    public void roles(Users.Names result) {
+        users(result);
     }
 
     @Override
-    public void roles(Users.Names result) {
-        print(
-                AuthRoleListResponse.newBuilder()
-                        .setHeader(header(result.header()))
-                        .addAllRoles(result.names()));
+    public void userRoles(String user, Users.Names result) {
+        roles(result);
     }
 
     @Override
@@ -314,25 +297,5 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
                 DowngradeResponse.newBuilder()
                         .setHeader(header(result.header()))
                         .setVersion(result.version()));
-    }
-
-    /** No protobuf message holds the results of several endpoints. */
-    private static CommandException unsupported() {
-        return new CommandException("protobuf not supported as output format");
-    }
-
-    @Override
-    public void endpointStatuses(List<EndpointStatus> results) {
-        throw unsupported();
-    }
-
-    @Override
-    public void endpointHealths(List<EndpointHealth> results) {
-        throw unsupported();
-    }
-
-    @Override
-    public void endpointHashes(List<EndpointHash> results) {
-        throw unsupported();
     }
 }

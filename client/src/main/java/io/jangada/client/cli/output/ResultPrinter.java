@@ -16,64 +16,109 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Prints the result of a command in one of the {@code --write-out} formats. */
+/**
+ * Prints the result of a command in one of the {@code --write-out} formats. A format overrides the
+ * methods of the results that it can print.
+ */
 public interface ResultPrinter {
 
-    void put(Result.Put result);
+    /** Returns the value of {@code --write-out} that selects this printer. */
+    String format();
 
-    void get(Result.Get result);
+    default CommandException unsupported() {
+        return new CommandException(format() + " not supported as output format");
+    }
 
-    void delete(Result.Delete result);
-
-    void txn(Result.Txn result);
+    /** Prints the result of a put, a get, a delete or a transaction. */
+    default void result(Result result) {
+        throw unsupported();
+    }
 
     void members(Members result);
 
     /** Prints the result of adding the member {@code name} with the peer URLs {@code urls}. */
-    void memberAdded(String name, List<String> urls, Members.Added result);
+    default void memberAdded(String name, List<String> urls, Members.Added result) {
+        throw unsupported();
+    }
 
     /**
      * Prints a membership change. {@code how} is the verb with its preposition, such as "removed
      * from".
      */
-    void memberChanged(String how, long id, Members result);
+    default void memberChanged(String how, long id, Members result) {
+        throw unsupported();
+    }
 
-    void leaseGranted(Lease result);
+    default void leaseGranted(Lease result) {
+        throw unsupported();
+    }
 
-    void leaseRenewed(Lease result);
+    default void leaseRenewed(Lease result) {
+        throw unsupported();
+    }
 
-    void leaseRevoked(long id, Result.Header result);
+    default void leaseRevoked(long id, Result.Header result) {
+        throw unsupported();
+    }
 
     /** Prints a lease's TTL. {@code keys} says whether the attached keys were requested. */
-    void leaseTimeToLive(Lease.Left result, boolean keys);
+    default void leaseTimeToLive(Lease.Left result, boolean keys) {
+        throw unsupported();
+    }
 
-    void leases(Lease.All result);
+    default void leases(Lease.All result) {
+        throw unsupported();
+    }
 
-    void events(Watch.Events result);
+    default void events(Watch.Events result) {
+        throw unsupported();
+    }
 
-    void authStatus(Users.Status result);
+    default void authStatus(Users.Status result) {
+        throw unsupported();
+    }
 
     /** Prints a change of users or roles. {@code sentence} describes it, as {@link ByteText}. */
-    void authChanged(String sentence, Result.Header result);
+    default void authChanged(String sentence, Result.Header result) {
+        throw unsupported();
+    }
 
-    void users(Users.Names result);
+    default void users(Users.Names result) {
+        throw unsupported();
+    }
 
-    void userRoles(String user, Users.Names result);
+    default void userRoles(String user, Users.Names result) {
+        throw unsupported();
+    }
 
-    void roles(Users.Names result);
+    default void roles(Users.Names result) {
+        throw unsupported();
+    }
 
-    void role(String name, Users.Role result);
+    default void role(String name, Users.Role result) {
+        throw unsupported();
+    }
 
-    void endpointStatuses(List<EndpointStatus> results);
+    default void endpointStatuses(List<EndpointStatus> results) {
+        throw unsupported();
+    }
 
-    void endpointHealths(List<EndpointHealth> results);
+    default void endpointHealths(List<EndpointHealth> results) {
+        throw unsupported();
+    }
 
-    void alarms(Maintenance.Alarms result);
+    default void alarms(Maintenance.Alarms result) {
+        throw unsupported();
+    }
 
-    void endpointHashes(List<EndpointHash> results);
+    default void endpointHashes(List<EndpointHash> results) {
+        throw unsupported();
+    }
 
     /** Prints a downgrade result. {@code action} is the name of the subcommand. */
-    void downgrade(String action, Maintenance.ClusterVersion result);
+    default void downgrade(String action, Maintenance.ClusterVersion result) {
+        throw unsupported();
+    }
 
     /** The hash of one endpoint's key history. */
     record EndpointHash(String endpoint, Maintenance.Sum hash) {}

@@ -20,36 +20,31 @@ import java.util.stream.Collectors;
  */
 public record SimplePrinter(CommandConsole console, boolean hex, boolean valueOnly)
         implements ResultPrinter {
-
     @Override
-    public void put(Result.Put result) {
-        line("OK");
-        result.previous().ifPresent(this::keyValue);
+    public String format() {
+        return "simple";
     }
 
     @Override
-    public void get(Result.Get result) {
-        result.kvs().forEach(this::keyValue);
-    }
-
-    @Override
-    public void delete(Result.Delete result) {
-        line(Long.toString(result.deleted()));
-        result.previous().forEach(this::keyValue);
-    }
-
-    @Override
-    public void txn(Result.Txn result) {
-        line(result.succeeded() ? "SUCCESS" : "FAILURE");
-        for (Result part : result.results()) {
-            line("");
-            switch (part) {
-                case Result.Put put -> put(put);
-                case Result.Get get -> get(get);
-                case Result.Delete delete -> delete(delete);
-                case Result.Txn txn -> txn(txn);
-                case Result.Compact ignored -> {}
+    public void result(Result result) {
+        switch (result) {
+            case Result.Put put -> {
+                line("OK");
+                put.previous().ifPresent(this::keyValue);
             }
+            case Result.Get get -> get.kvs().forEach(this::keyValue);
+            case Result.Delete delete -> {
+                line(Long.toString(delete.deleted()));
+                delete.previous().forEach(this::keyValue);
+            }
+            case Result.Txn txn -> {
+                line(txn.succeeded() ? "SUCCESS" : "FAILURE");
+                for (Result part : txn.results()) {
+                    line("");
+                    result(part);
+                }
+            }
+            case Result.Compact ignored -> {}
         }
     }
 

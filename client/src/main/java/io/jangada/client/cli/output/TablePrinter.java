@@ -1,14 +1,8 @@
 package io.jangada.client.cli.output;
 
-import io.jangada.client.Lease;
-import io.jangada.client.Maintenance;
 import io.jangada.client.Members;
-import io.jangada.client.Result;
-import io.jangada.client.Users;
-import io.jangada.client.Watch;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,29 +12,9 @@ import java.util.stream.IntStream;
  * support this format.
  */
 public record TablePrinter(CommandConsole console) implements ResultPrinter {
-
     @Override
-    public void put(Result.Put result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void get(Result.Get result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void delete(Result.Delete result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void txn(Result.Txn result) {
-        throw unsupported();
-    }
-
-    public static CommandException unsupported() {
-        return new CommandException("table not supported as output format");
+    public String format() {
+        return "table";
     }
 
     @Override
@@ -56,86 +30,6 @@ public record TablePrinter(CommandConsole console) implements ResultPrinter {
     @Override
     public void endpointHealths(List<EndpointHealth> results) {
         table(TableRows.HEALTH_COLUMNS, TableRows.healths(results));
-    }
-
-    @Override
-    public void memberAdded(String name, List<String> urls, Members.Added result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void memberChanged(String how, long id, Members result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseGranted(Lease result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseRenewed(Lease result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseRevoked(long id, Result.Header result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseTimeToLive(Lease.Left result, boolean keys) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leases(Lease.All result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void events(Watch.Events result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void authStatus(Users.Status result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void authChanged(String sentence, Result.Header result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void users(Users.Names result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void userRoles(String user, Users.Names result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void roles(Users.Names result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void role(String name, Users.Role result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void alarms(Maintenance.Alarms result) {
-        throw unsupported();
-    }
-
-    @Override
-    public void downgrade(String action, Maintenance.ClusterVersion result) {
-        throw unsupported();
     }
 
     @Override
