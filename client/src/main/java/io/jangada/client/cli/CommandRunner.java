@@ -251,9 +251,7 @@ public final class CommandRunner {
     }
 
     private Operation parseTxn(CommandFlags flags) {
-        if (!flags.arguments().isEmpty()) {
-            throw new CommandException("txn command does not accept argument");
-        }
+        flags.requireArguments(0, "txn command does not accept argument");
         return new TxnScriptParser(console, flags.isEnabled("--interactive")).read();
     }
 
@@ -266,10 +264,9 @@ public final class CommandRunner {
     }
 
     private void moveLeader(CommandFlags flags, GlobalFlags settings) {
-        if (flags.arguments().size() != 1) {
-            throw new CommandException("move-leader command needs 1 argument");
-        }
-        long to = CommandFlags.parseMemberId(flags.arguments().getFirst());
+        long to =
+                CommandFlags.parseMemberId(
+                        flags.onlyArgument("move-leader command needs 1 argument"));
         String format = settings.format();
         if (!List.of("simple", "json", "protobuf").contains(format)) {
             throw new CommandException(format + " not supported as output format");
@@ -287,9 +284,7 @@ public final class CommandRunner {
 
     private static void alarm(
             String command, CommandFlags flags, GlobalFlags settings, ResultPrinter printer) {
-        if (!flags.arguments().isEmpty()) {
-            throw new CommandException("alarm " + command + " command accepts no arguments");
-        }
+        flags.requireArguments(0, "alarm " + command + " command accepts no arguments");
         try (Client client = connect(settings)) {
             Maintenance maintenance = client.maintenance();
             printer.alarms(command.equals("disarm") ? maintenance.disarm() : maintenance.alarms());

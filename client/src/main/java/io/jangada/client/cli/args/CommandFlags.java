@@ -5,6 +5,7 @@ import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * The parsed flags and positional arguments of one command.
@@ -94,5 +95,26 @@ public record CommandFlags(
         String reason = digits ? "value out of range" : "invalid syntax";
         throw new CommandException(
                 "strconv.ParseUint: parsing " + ByteText.quote(text) + ": " + reason);
+    }
+
+    /** Returns the arguments, or fails with {@code usageError} unless there are {@code count}. */
+    public List<String> requireArguments(int count, String usageError) {
+        if (arguments().size() != count) {
+            throw new CommandException(usageError);
+        }
+        return arguments();
+    }
+
+    public String onlyArgument(String usageError) {
+        return requireArguments(1, usageError).getFirst();
+    }
+
+    /** Parses a number, or fails with what {@code describe} makes of Go's error message. */
+    public static long parseLong(String text, int radix, UnaryOperator<String> describe) {
+        try {
+            return Long.parseLong(text, radix);
+        } catch (NumberFormatException notANumber) {
+            throw new CommandException(describe.apply(parseIntError(text, radix)));
+        }
     }
 }

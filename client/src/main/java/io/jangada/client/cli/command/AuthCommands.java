@@ -1,12 +1,13 @@
 package io.jangada.client.cli.command;
 
+import static io.jangada.client.cli.text.ByteText.decode;
+
 import com.google.protobuf.ByteString;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
-import io.jangada.client.Result;
 import io.jangada.client.Users;
 import io.jangada.client.cli.args.CommandFlags;
 import io.jangada.client.cli.output.KeyRangeFormatter;
@@ -17,7 +18,6 @@ import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /** Runs the {@code auth}, {@code user} and {@code role} commands, with etcdctl's messages. */
 public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandConsole console) {
@@ -36,17 +36,14 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     }
 
     private void runAuth(String command, Users users) {
-        if (!flags.arguments().isEmpty()) {
-            throw new CommandException(
-                    "auth " + command + " command does not accept any arguments");
-        }
+        flags.requireArguments(0, "auth " + command + " command does not accept any arguments");
         switch (command) {
             case "enable" -> {
                 enable(users);
                 console.out("Authentication Enabled\n");
             }
             case "disable" -> {
-                Result.Header unused = users.disable();
+                users.disable();
                 console.out("Authentication Disabled\n");
             }
             default -> printer.authStatus(users.status());
@@ -56,20 +53,20 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     /** Enables authentication. Like etcdctl, grants the root role to the root user if needed. */
     private static void enable(Users users) {
         try {
-            Result.Header unused = users.enable();
+            users.enable();
         } catch (CallException refused) {
             if (!NO_ROOT_ROLE.equals(refused.getMessage())) {
                 throw refused;
             }
             try {
-                Result.Header unused = users.addRole(ROOT);
+                users.addRole(ROOT);
             } catch (CallException alreadyExists) {
                 if (!ROLE_EXISTS.equals(alreadyExists.getMessage())) {
                     throw alreadyExists;
                 }
             }
-            Result.Header unused = users.grantRole(ROOT, ROOT);
-            Result.Header unusedHeader = users.enable();
+            users.grantRole(ROOT, ROOT);
+            users.enable();
         }
     }
 
@@ -77,47 +74,37 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
         switch (command) {
             case "add" -> addUser(users);
             case "delete" -> {
-                String user =
-                        requireOneArgument(
-                                "user delete command requires user name as its argument");
+                String user = name("user", "delete");
                 printer.authChanged("User " + user + " deleted", users.delete(decode(user)));
             }
             case "get" -> getUser(users);
             case "grant-role" -> {
-                String[] userAndRole =
-                        requireTwoArguments(
-                                "user grant command requires user name and role name as its"
-                                        + " argument");
+                List<String> names = userAndRole("user grant command");
                 printer.authChanged(
-                        "Role " + userAndRole[1] + " is granted to user " + userAndRole[0],
-                        users.grantRole(decode(userAndRole[0]), decode(userAndRole[1])));
+                        "Role " + names.get(1) + " is granted to user " + names.get(0),
+                        users.grantRole(decode(names.get(0)), decode(names.get(1))));
             }
             case "passwd" -> {
-                String user =
-                        requireOneArgument(
-                                "user passwd command requires user name as its argument");
+                String user = name("user", "passwd");
                 String password = readPassword(user);
                 printer.authChanged(
                         "Password updated", users.changePassword(decode(user), decode(password)));
             }
             case "revoke-role" -> {
-                String[] userAndRole =
-                        requireTwoArguments(
-                                "user revoke-role requires user name and role name as its"
-                                        + " argument");
+                List<String> names = userAndRole("user revoke-role");
                 printer.authChanged(
-                        "Role " + userAndRole[1] + " is revoked from user " + userAndRole[0],
-                        users.revokeRole(decode(userAndRole[0]), decode(userAndRole[1])));
+                        "Role " + names.get(1) + " is revoked from user " + names.get(0),
+                        users.revokeRole(decode(names.get(0)), decode(names.get(1))));
             }
             default -> {
-                requireNoArguments("user list command requires no arguments");
+                flags.requireArguments(0, "user list command requires no arguments");
                 printer.users(users.all());
             }
         }
     }
 
     private void addUser(Users users) {
-        String argument = requireOneArgument("user add command requires user name as its argument");
+        String argument = name("user", "add");
         String passwordFlag = flags.text("--new-user-password", "");
         boolean noPassword = flags.isEnabled("--no-password");
         String user = argument;
@@ -155,7 +142,7 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     }
 
     private void getUser(Users users) {
-        String user = requireOneArgument("user get command requires user name as its argument");
+        String user = name("user", "get");
         Users.Names roles = users.rolesOf(decode(user));
         if (!flags.isEnabled("--detail")) {
             printer.userRoles(user, roles);
@@ -171,25 +158,21 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     private void runRole(String command, Users users) {
         switch (command) {
             case "add" -> {
-                String role =
-                        requireOneArgument("role add command requires role name as its argument");
+                String role = name("role", "add");
                 printer.authChanged("Role " + role + " created", users.addRole(decode(role)));
             }
             case "delete" -> {
-                String role =
-                        requireOneArgument(
-                                "role delete command requires role name as its argument");
+                String role = name("role", "delete");
                 printer.authChanged("Role " + role + " deleted", users.deleteRole(decode(role)));
             }
             case "get" -> {
-                String role =
-                        requireOneArgument("role get command requires role name as its argument");
+                String role = name("role", "get");
                 printer.role(role, users.role(decode(role)));
             }
             case "grant-permission" -> grantPermission(users);
             case "revoke-permission" -> revokePermission(users);
             default -> {
-                requireNoArguments("role list command requires no arguments");
+                flags.requireArguments(0, "role list command requires no arguments");
                 printer.roles(users.roles());
             }
         }
@@ -202,11 +185,7 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
                     "role grant command requires role name, permission type, and key [endkey] as"
                             + " its argument");
         }
-        Permission.Type type =
-                parsePermissionType(arguments.get(1))
-                        .orElseThrow(() ->
-                                new CommandException(
-                                        "invalid permission type: " + arguments.get(1)));
+        Permission.Type type = parsePermissionType(arguments.get(1));
         Range range = parseRange(arguments.subList(2, arguments.size()));
         String role = arguments.getFirst();
         printer.authChanged(
@@ -214,12 +193,12 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
                 users.grant(decode(role), new Permission(range, type)));
     }
 
-    private static Optional<Permission.Type> parsePermissionType(String text) {
+    private static Permission.Type parsePermissionType(String text) {
         return switch (text.toUpperCase(Locale.ROOT)) {
-            case "READ" -> Optional.of(Permission.Type.READ);
-            case "WRITE" -> Optional.of(Permission.Type.WRITE);
-            case "READWRITE" -> Optional.of(Permission.Type.READWRITE);
-            default -> Optional.empty();
+            case "READ" -> Permission.Type.READ;
+            case "WRITE" -> Permission.Type.WRITE;
+            case "READWRITE" -> Permission.Type.READWRITE;
+            default -> throw new CommandException("invalid permission type: " + text);
         };
     }
 
@@ -260,27 +239,13 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
         return prefix ? Range.prefix(key) : from ? Range.from(key) : Range.key(key);
     }
 
-    private String requireOneArgument(String errorMessage) {
-        if (flags.arguments().size() != 1) {
-            throw new CommandException(errorMessage);
-        }
-        return flags.arguments().getFirst();
+    private String name(String group, String command) {
+        return flags.onlyArgument(
+                group + " " + command + " command requires " + group + " name as its argument");
     }
 
-    private String[] requireTwoArguments(String errorMessage) {
-        if (flags.arguments().size() != 2) {
-            throw new CommandException(errorMessage);
-        }
-        return flags.arguments().toArray(String[]::new);
-    }
-
-    private void requireNoArguments(String errorMessage) {
-        if (!flags.arguments().isEmpty()) {
-            throw new CommandException(errorMessage);
-        }
-    }
-
-    private static String decode(String text) {
-        return ByteText.decode(text);
+    private List<String> userAndRole(String command) {
+        return flags.requireArguments(
+                2, command + " requires user name and role name as its argument");
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.client.Range;
 import io.jangada.client.Result;
 import io.jangada.client.cli.args.CommandFlags;
 import io.jangada.client.cli.args.CommandSpecs;
+import io.jangada.client.cli.command.WriteLoadGenerator.Plan;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
@@ -31,7 +32,12 @@ import javax.net.ssl.HttpsURLConnection;
  * Runs {@code check perf} and {@code check datascale}, which put a write load on the cluster,
  * report how it coped, and delete the keys again.
  */
-public final class CheckCommands {
+public record CheckCommands(
+        Client client,
+        List<String> endpoints,
+        ClientTlsConfig tls,
+        CommandFlags flags,
+        CommandConsole console) {
     private static final double MEBIBYTE = 1024 * 1024;
 
     /** Deleting all written keys can take a long time. */
@@ -39,25 +45,6 @@ public final class CheckCommands {
 
     /** Shorter, because a user who interrupted the command expects it to exit soon. */
     private static final Duration INTERRUPTED_CLEANUP_TIMEOUT = Duration.ofSeconds(30);
-
-    private final Client client;
-    private final List<String> endpoints;
-    private final ClientTlsConfig tls;
-    private final CommandFlags flags;
-    private final CommandConsole console;
-
-    public CheckCommands(
-            Client client,
-            List<String> endpoints,
-            ClientTlsConfig tls,
-            CommandFlags flags,
-            CommandConsole console) {
-        this.client = client;
-        this.endpoints = List.copyOf(endpoints);
-        this.tls = tls;
-        this.flags = flags;
-        this.console = console;
-    }
 
     /** Returns whether the check passed. */
     public boolean run(String command) throws InterruptedException {
@@ -82,43 +69,29 @@ public final class CheckCommands {
                 : checkDataScale(scaleLoad(load, ByteText.toByteString(prefix)));
     }
 
-    private static WriteLoadGenerator.Plan perfLoad(String load, ByteString prefix) {
+    private static Plan perfLoad(String load, ByteString prefix) {
         Duration minute = Duration.ofMinutes(1);
         return switch (load) {
-            case "s" ->
-                    new WriteLoadGenerator.Plan(prefix, 256, 1024, Long.MAX_VALUE, 50, 150, minute);
-            case "m" ->
-                    new WriteLoadGenerator.Plan(
-                            prefix, 256, 1024, Long.MAX_VALUE, 200, 1000, minute);
-            case "l" ->
-                    new WriteLoadGenerator.Plan(
-                            prefix, 256, 1024, Long.MAX_VALUE, 500, 8000, minute);
-            default ->
-                    new WriteLoadGenerator.Plan(
-                            prefix, 256, 1024, Long.MAX_VALUE, 1000, 15_000, minute);
+            case "s" -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 50, 150, minute);
+            case "m" -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 200, 1000, minute);
+            case "l" -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 500, 8000, minute);
+            default -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 1000, 15_000, minute);
         };
     }
 
-    static WriteLoadGenerator.Plan scaleLoad(String load, ByteString prefix) {
+    static Plan scaleLoad(String load, ByteString prefix) {
         Duration limit = Duration.ofMinutes(30);
         int unlimitedRate = 1_000_000_000;
         return switch (load) {
-            case "s" ->
-                    new WriteLoadGenerator.Plan(prefix, 512, 512, 10_000, 50, unlimitedRate, limit);
-            case "m" ->
-                    new WriteLoadGenerator.Plan(
-                            prefix, 512, 512, 100_000, 200, unlimitedRate, limit);
-            case "l" ->
-                    new WriteLoadGenerator.Plan(
-                            prefix, 512, 512, 1_000_000, 500, unlimitedRate, limit);
-            default ->
-                    new WriteLoadGenerator.Plan(
-                            prefix, 512, 512, 3_000_000, 1000, unlimitedRate, limit);
+            case "s" -> new Plan(prefix, 512, 512, 10_000, 50, unlimitedRate, limit);
+            case "m" -> new Plan(prefix, 512, 512, 100_000, 200, unlimitedRate, limit);
+            case "l" -> new Plan(prefix, 512, 512, 1_000_000, 500, unlimitedRate, limit);
+            default -> new Plan(prefix, 512, 512, 3_000_000, 1000, unlimitedRate, limit);
         };
     }
 
     /** Passes if the cluster sustains the requested rate with low and steady latency. */
-    boolean checkPerf(WriteLoadGenerator.Plan plan) throws InterruptedException {
+    boolean checkPerf(Plan plan) throws InterruptedException {
         console.err(
                 "writing %d keys a second for %s\n"
                         .formatted(
@@ -153,13 +126,11 @@ public final class CheckCommands {
      * they exist.
      */
     @SuppressWarnings("try") // The resource is only held.
-    private WriteLoadGenerator.Statistics generateLoad(WriteLoadGenerator.Plan plan)
-            throws InterruptedException {
+    private WriteLoadGenerator.Statistics generateLoad(Plan plan) throws InterruptedException {
         try (ShutdownHook ignored = ShutdownHook.interruptingCommand()) {
             return WriteLoadGenerator.run(client, plan);
         } catch (InterruptedException stopped) {
-            Result.Delete unused =
-                    delete(client.withTimeout(INTERRUPTED_CLEANUP_TIMEOUT), plan.prefix());
+            delete(client.withTimeout(INTERRUPTED_CLEANUP_TIMEOUT), plan.prefix());
             throw stopped;
         }
     }
@@ -187,7 +158,7 @@ public final class CheckCommands {
     }
 
     /** Reports how much the resident memory of the first endpoint grows under the load. */
-    boolean checkDataScale(WriteLoadGenerator.Plan plan) throws InterruptedException {
+    boolean checkDataScale(Plan plan) throws InterruptedException {
         console.out(
                 ("Start data scale check for work load [%d key-value pairs, %d bytes per key-value,"
                                 + " %d concurrent clients].\n")
@@ -263,7 +234,7 @@ public final class CheckCommands {
         long revision = delete(cleanupClient, prefix).header().revision();
         if (flags.isEnabled("--auto-compact")) {
             console.out("Compacting with revision " + revision + "\n");
-            Result.Compact unused = cleanupClient.compact(revision, true);
+            cleanupClient.compact(revision, true);
             console.out("Compacted with revision " + revision + "\n");
         }
         if (flags.isEnabled("--auto-defrag")) {

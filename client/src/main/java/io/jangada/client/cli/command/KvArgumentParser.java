@@ -54,14 +54,8 @@ public final class KvArgumentParser {
     }
 
     private static long parseLeaseId(String text) {
-        try {
-            return Long.parseLong(text, HEXADECIMAL);
-        } catch (NumberFormatException notANumber) {
-            throw new CommandException(
-                    "bad lease ID ("
-                            + CommandFlags.parseIntError(text, HEXADECIMAL)
-                            + "), expecting ID in Hex");
-        }
+        return CommandFlags.parseLong(
+                text, HEXADECIMAL, error -> "bad lease ID (" + error + "), expecting ID in Hex");
     }
 
     public static Operation.Get parseGet(CommandFlags flags) {
@@ -157,14 +151,7 @@ public final class KvArgumentParser {
     }
 
     public static long parseCompactionRevision(CommandFlags flags) {
-        List<String> arguments = flags.arguments();
-        if (arguments.size() != 1) {
-            throw new CommandException("compaction command needs 1 argument");
-        }
-        try {
-            return Long.parseLong(arguments.getFirst());
-        } catch (NumberFormatException notANumber) {
-            throw new CommandException(CommandFlags.parseIntError(arguments.getFirst(), 10));
-        }
+        String text = flags.onlyArgument("compaction command needs 1 argument");
+        return CommandFlags.parseLong(text, 10, error -> error);
     }
 }

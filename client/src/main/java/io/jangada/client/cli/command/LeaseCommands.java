@@ -12,7 +12,6 @@ import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
 
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -91,31 +90,13 @@ public record LeaseCommands(CommandFlags flags, ResultPrinter printer, CommandCo
     }
 
     private long parseTtlSeconds() {
-        List<String> arguments = flags.arguments();
-        if (arguments.size() != 1) {
-            throw new CommandException("lease grant command needs TTL argument");
-        }
-        String text = arguments.getFirst();
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException notANumber) {
-            throw new CommandException("bad TTL (" + CommandFlags.parseIntError(text, 10) + ")");
-        }
+        String text = flags.onlyArgument("lease grant command needs TTL argument");
+        return CommandFlags.parseLong(text, 10, error -> "bad TTL (" + error + ")");
     }
 
     private long parseLeaseId(String usageError) {
-        List<String> arguments = flags.arguments();
-        if (arguments.size() != 1) {
-            throw new CommandException(usageError);
-        }
-        String text = arguments.getFirst();
-        try {
-            return Long.parseLong(text, 16);
-        } catch (NumberFormatException notANumber) {
-            throw new CommandException(
-                    "bad lease ID arg ("
-                            + CommandFlags.parseIntError(text, 16)
-                            + "), expecting ID in Hex");
-        }
+        String text = flags.onlyArgument(usageError);
+        return CommandFlags.parseLong(
+                text, 16, error -> "bad lease ID arg (" + error + "), expecting ID in Hex");
     }
 }

@@ -95,12 +95,9 @@ public record MemberCommands(CommandFlags flags, ResultPrinter printer, List<Str
     }
 
     private long parseMemberId() {
-        List<String> arguments = flags.arguments();
-        if (arguments.size() != 1) {
-            throw new CommandException("member ID is not provided");
-        }
+        String text = flags.onlyArgument("member ID is not provided");
         try {
-            return CommandFlags.parseMemberId(arguments.getFirst());
+            return CommandFlags.parseMemberId(text);
         } catch (CommandException notAnId) {
             throw new CommandException(
                     "bad member ID arg (%s), expecting ID in Hex".formatted(notAnId.getMessage()));

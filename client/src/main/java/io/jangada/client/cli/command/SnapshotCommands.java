@@ -29,7 +29,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * Runs {@code snapshot save}. The file appears complete or not at all: the snapshot is written to a
@@ -46,17 +45,14 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
 
     /** Validates the arguments before any request is sent, and returns the target file. */
     public static Path parseTargetFile(CommandFlags flags, GlobalFlags settings) {
-        List<String> arguments = flags.arguments();
-        if (arguments.size() != 1) {
-            throw new CommandException("snapshot save expects one argument");
-        }
+        String text = flags.onlyArgument("snapshot save expects one argument");
         if (settings.endpoints().size() != 1) {
             throw new CommandException(
                     "snapshot must be requested to one selected node, not multiple ["
                             + String.join(" ", settings.endpoints())
                             + "]");
         }
-        return Path.of(ByteText.decode(arguments.getFirst()));
+        return Path.of(ByteText.decode(text));
     }
 
     /** Returns the format that the flags ask for, or null to leave the choice to the server. */

@@ -158,17 +158,11 @@ public record TxnScriptParser(CommandConsole console, boolean interactive) {
             String relation,
             String operand,
             int radix) {
-        long number;
-        try {
-            number = Long.parseLong(operand, radix);
-        } catch (NumberFormatException notANumber) {
-            throw new CommandException(
-                    "invalid txn compare request: "
-                            + line
-                            + " ("
-                            + CommandFlags.parseIntError(operand, radix)
-                            + ")");
-        }
+        long number =
+                CommandFlags.parseLong(
+                        operand,
+                        radix,
+                        error -> "invalid txn compare request: " + line + " (" + error + ")");
         return new Compare.Numeric(
                 ByteText.toByteString(key), property, parseRelation(line, relation), number);
     }
