@@ -64,18 +64,13 @@ final class MemberMeters {
                             "1 for the member's current role, 0 for the others",
                             node -> node.metrics().isRunning() && node.status().role() == role);
         }
-        gauge(
-                "jangada.term",
-                null,
-                "The member's current term",
-                node -> node.status().currentTerm());
+        gauge("jangada.term", "The member's current term", node -> node.status().currentTerm());
         flag(
                 "jangada.leader.known",
                 "1 if the member knows a leader",
                 node -> node.metrics().isRunning() && node.status().leader() != null);
         counter(
                 "jangada.leader.changes",
-                null,
                 "Changes of the leader that the member has seen",
                 node -> node.stats().leaderChanges());
     }
@@ -83,7 +78,6 @@ final class MemberMeters {
     private void registerLog() {
         gauge(
                 "jangada.commit.index",
-                null,
                 "The highest index known to be committed",
                 node -> node.status().commitIndex());
         gauge(
@@ -118,7 +112,6 @@ final class MemberMeters {
     private void registerQueues() {
         gauge(
                 "jangada.proposals.pending",
-                null,
                 "Proposals of this member that wait for their result",
                 node -> node.stats().proposalsPending());
         gauge(
@@ -128,17 +121,14 @@ final class MemberMeters {
                 node -> node.metrics().pendingProposalBytes());
         counter(
                 "jangada.proposals.failed",
-                null,
                 "Proposals that timed out or found the queue full",
                 node -> node.stats().proposalsFailed());
         gauge(
                 "jangada.reads.pending",
-                null,
                 "Linearizable reads that wait for the leader or the apply thread",
                 node -> node.metrics().pendingReads());
         gauge(
                 "jangada.queries.pending",
-                null,
                 "Queries that wait for the apply thread or are running",
                 node -> node.metrics().pendingQueries());
         gauge(
@@ -161,7 +151,6 @@ final class MemberMeters {
     private void registerSnapshots() {
         gauge(
                 "jangada.snapshot.index",
-                null,
                 "The last index that the newest snapshot contains",
                 node -> node.status().snapshotIndex());
         gauge(
@@ -171,22 +160,18 @@ final class MemberMeters {
                 node -> node.metrics().snapshotBytes());
         counter(
                 "jangada.snapshots.written",
-                null,
                 "Snapshots that the member has written",
                 node -> node.metrics().snapshotsWritten());
         counter(
                 "jangada.snapshots.failed",
-                null,
                 "Snapshots in which the state machine threw",
                 node -> node.metrics().snapshotFailures());
         counter(
                 "jangada.snapshots.restored",
-                null,
                 "Snapshots from peers that the member has restored",
                 node -> node.stats().snapshotsRestored());
         counter(
                 "jangada.snapshots.corrupt",
-                null,
                 "Snapshots of this member that were found corrupt",
                 node -> node.stats().snapshotsDamaged());
     }
@@ -218,7 +203,6 @@ final class MemberMeters {
                 node -> node.metrics().scrubbedBytes());
         counter(
                 "jangada.scrub.passes",
-                null,
                 "Complete passes of scrubbing over the log",
                 node -> node.metrics().scrubPasses());
     }
@@ -226,7 +210,6 @@ final class MemberMeters {
     private void registerSessions() {
         gauge(
                 "jangada.sessions.open",
-                null,
                 "Open client sessions",
                 node -> node.sessionStats().sessions());
         gauge(
@@ -236,33 +219,32 @@ final class MemberMeters {
                 node -> node.sessionStats().cachedBytes());
         counter(
                 "jangada.sessions.expired",
-                null,
                 "Sessions that ended because they were idle",
                 node -> node.sessionStats().expired());
         counter(
                 "jangada.sessions.evicted",
-                null,
                 "Sessions that ended because the table was full",
                 node -> node.sessionStats().evicted());
         counter(
                 "jangada.sessions.retries.answered",
-                null,
                 "Retries that were answered from the cache",
                 node -> node.sessionStats().retriesAnswered());
         counter(
                 "jangada.sessions.retries.unavailable",
-                null,
                 "Retries of an applied request whose response was not cached",
                 node -> node.sessionStats().responsesUnavailable());
         counter(
                 "jangada.sessions.codec.failures",
-                null,
                 "Failures of the state machine's result codec",
                 node -> node.sessionStats().codecFailures());
     }
 
     private void flag(String name, String description, Predicate<Node<?>> value) {
-        gauge(name, null, description, node -> value.test(node) ? 1 : 0);
+        gauge(name, description, node -> value.test(node) ? 1 : 0);
+    }
+
+    private void gauge(String name, String description, ToLongFunction<Node<?>> value) {
+        gauge(name, null, description, value);
     }
 
     private void gauge(
@@ -273,6 +255,10 @@ final class MemberMeters {
                         .baseUnit(unit)
                         .tags(tags)
                         .register(registry));
+    }
+
+    private void counter(String name, String description, ToLongFunction<Node<?>> value) {
+        counter(name, null, description, value);
     }
 
     private void counter(

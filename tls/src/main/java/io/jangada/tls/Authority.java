@@ -17,6 +17,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
@@ -176,12 +177,7 @@ public final class Authority {
                             new JcaX509CertificateHolder(own.certificate).getSubject(), now);
             builder.setNextUpdate(own.certificate.getNotAfter());
             serialNumbers.forEach(each -> builder.addCRLEntry(each, now, CRLReason.unspecified));
-            return new JcaX509CRLConverter()
-                    .getCRL(
-                            builder.build(
-                                    new JcaContentSignerBuilder(
-                                                    Identity.signatureAlgorithm(own.key))
-                                            .build(own.key)));
+            return new JcaX509CRLConverter().getCRL(builder.build(signer(own.key)));
         } catch (GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("cannot sign the certificate revocation list", e);
         }
@@ -213,21 +209,10 @@ public final class Authority {
         BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
         Date begin = Date.from(from.minus(BACKDATE));
         Date end = Date.from(until);
-        if (issuer == null) {
-            return new JcaX509v3CertificateBuilder(
-                    name, serial, begin, end, name, pair.getPublic());
-        }
-        try {
-            return new JcaX509v3CertificateBuilder(
-                    new JcaX509CertificateHolder(issuer).getSubject(),
-                    serial,
-                    begin,
-                    end,
-                    name,
-                    pair.getPublic());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot encode the CA certificate", e);
-        }
+        return issuer == null
+                ? new JcaX509v3CertificateBuilder(name, serial, begin, end, name, pair.getPublic())
+                : new JcaX509v3CertificateBuilder(
+                        issuer, serial, begin, end, name, pair.getPublic());
     }
 
     private static KeyUsage leafKeyUsage() {
@@ -265,7 +250,7 @@ public final class Authority {
     private static Issued sign(
             X509v3CertificateBuilder builder,
             KeyPair pair,
-            PrivateKey signer,
+            PrivateKey issuerKey,
             boolean isCa,
             KeyUsage usage) {
         try {
@@ -275,16 +260,15 @@ public final class Authority {
                     Extension.subjectKeyIdentifier,
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+            var signed = builder.build(signer(issuerKey));
             return new Issued(
-                    new JcaX509CertificateConverter()
-                            .getCertificate(
-                                    builder.build(
-                                            new JcaContentSignerBuilder(
-                                                            Identity.signatureAlgorithm(signer))
-                                                    .build(signer))),
-                    pair.getPrivate());
+                    new JcaX509CertificateConverter().getCertificate(signed), pair.getPrivate());
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("cannot sign the certificate", e);
         }
+    }
+
+    private static ContentSigner signer(PrivateKey key) throws OperatorCreationException {
+        return new JcaContentSignerBuilder(Identity.signatureAlgorithm(key)).build(key);
     }
 }

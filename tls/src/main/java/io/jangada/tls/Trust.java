@@ -11,6 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
@@ -28,20 +29,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public final class Trust extends X509ExtendedTrustManager {
 
-    /**
-     * Supplies the JDK's trust manager for the current CA file. It is called for each handshake.
-     */
-    private interface DelegateSupplier {
-        X509ExtendedTrustManager get();
-    }
+    /** Supplies the JDK's trust manager for the current CA file, for each handshake. */
+    private final Supplier<X509ExtendedTrustManager> delegate;
 
-    private final DelegateSupplier delegate;
     private final @Nullable ReloadingValue<List<X509CRL>> revoked;
     private final Demands demands;
     private final boolean hasAuthorityFile;
 
     private Trust(
-            DelegateSupplier delegate,
+            Supplier<X509ExtendedTrustManager> delegate,
             @Nullable ReloadingValue<List<X509CRL>> revoked,
             Demands demands,
             boolean hasAuthorityFile) {

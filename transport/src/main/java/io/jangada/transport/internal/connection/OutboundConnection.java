@@ -108,7 +108,9 @@ public final class OutboundConnection {
     /** Queues a frame, and returns false if it was dropped. May be called on any thread. */
     public boolean send(Frame frame) {
         boolean queued =
-                queue.isOpen() && checkPayloadCount(frame) && offer(EncodedFrame.of(frame));
+                queue.isOpen()
+                        && fits(frame.payloads().size(), "payloads", limits.batchPayloadsMax())
+                        && offer(EncodedFrame.of(frame));
         if (!queued) {
             counters.droppedFrames.increment();
         }
@@ -123,29 +125,17 @@ public final class OutboundConnection {
         return queue.flush();
     }
 
-    private boolean checkPayloadCount(Frame frame) {
-        boolean fits = frame.payloads().size() <= limits.batchPayloadsMax();
-        if (!fits) {
+    private boolean fits(long count, String unit, int limit) {
+        if (count > limit) {
             warnings.warn(
-                    "dropped a frame for peer "
-                            + peer
-                            + ": it has "
-                            + frame.payloads().size()
-                            + " payloads, and the limit is "
-                            + limits.batchPayloadsMax());
+                    "dropped a frame for peer %s: it has %s %s, and the limit is %s"
+                            .formatted(peer, count, unit, limit));
         }
-        return fits;
+        return count <= limit;
     }
 
     private boolean offer(EncodedFrame encoded) {
-        if (encoded.bytes() > limits.frameBytesMax()) {
-            warnings.warn(
-                    "dropped a frame for peer "
-                            + peer
-                            + ": it has "
-                            + encoded.bytes()
-                            + " bytes, and the limit is "
-                            + limits.frameBytesMax());
+        if (!fits(encoded.bytes(), "bytes", limits.frameBytesMax())) {
             return false;
         }
         return switch (queue.offer(encoded)) {
@@ -372,16 +362,13 @@ public final class OutboundConnection {
     }
 
     private void reportToFoundingGuard(Attempt ended, Status status, Metadata trailers) {
+        String description = String.valueOf(status.getDescription());
         if (!refused) {
             helloExchange.founding().onUnreachable(peer, System.nanoTime() - ended.startNanos);
         } else if (helloExchange.isCredible(peer, ended.address)) {
-            helloExchange
-                    .founding()
-                    .onRefused(peer, String.valueOf(status.getDescription()), trailers);
+            helloExchange.founding().onRefused(peer, description, trailers);
         } else {
-            helloExchange
-                    .founding()
-                    .onRefusedByUnlistedPeer(peer, String.valueOf(status.getDescription()));
+            helloExchange.founding().onRefusedByUnlistedPeer(peer, description);
         }
     }
 

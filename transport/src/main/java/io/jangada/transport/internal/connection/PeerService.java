@@ -104,19 +104,15 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
     private void handleMembers(Bytes request, StreamObserver<Bytes> out) {
         Members committed = peers.committed();
         if (committed == null || committed.all().isEmpty()) {
-            out.onError(
-                    Status.UNAVAILABLE
-                            .withDescription(
-                                    "the member does not know a configuration yet; try again")
-                            .asRuntimeException());
+            fail(
+                    out,
+                    Status.UNAVAILABLE,
+                    "the member does not know a configuration yet; try again");
             return;
         }
         if (!peers.handshake().isSettled()) {
             // The caller would conclude from an outdated answer that it is not a member.
-            out.onError(
-                    Status.UNAVAILABLE
-                            .withDescription("its configuration may be out of date; try again")
-                            .asRuntimeException());
+            fail(out, Status.UNAVAILABLE, "its configuration may be out of date; try again");
             return;
         }
         out.onNext(helloExchange.membersReply(committed));
@@ -131,8 +127,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                 out.onError(Status.NOT_FOUND.asRuntimeException());
             }
         } catch (Malformed malformed) {
-            out.onError(
-                    Status.INVALID_ARGUMENT.withDescription(malformed.what()).asRuntimeException());
+            fail(out, Status.INVALID_ARGUMENT, malformed.what());
         }
     }
 
@@ -158,8 +153,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         try {
             request = PeerMessages.decodeContent(question);
         } catch (Malformed malformed) {
-            out.onError(
-                    Status.INVALID_ARGUMENT.withDescription(malformed.what()).asRuntimeException());
+            fail(out, Status.INVALID_ARGUMENT, malformed.what());
             return;
         }
         if (request.isEmpty()) {
@@ -178,6 +172,10 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                         out.onCompleted();
                     }
                 });
+    }
+
+    private static void fail(StreamObserver<Bytes> out, Status status, String description) {
+        out.onError(status.withDescription(description).asRuntimeException());
     }
 
     /** Stops delivering frames. */
@@ -266,7 +264,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         InboundStream older = streams.put(stream.key, stream);
         if (older != null) {
             // The older stream is probably half-open, or the peer would not have reconnected.
-            older.end(Status.ABORTED.withDescription("a newer connection replaced this one"));
+            older.abort("a newer connection replaced this one");
         }
         if (hello.type() == ConnectionType.CONTROL && provisional == null) {
             receiver.advertised(hello.from(), hello.versions());
@@ -324,17 +322,12 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         void endIfOutOfDate() {
             if (!peers.all().containsKey(hello.from())
                     || helloExchange.isKnownRemoved(hello.from())) {
-                end(Status.ABORTED.withDescription("the caller is no longer a member"));
+                abort("the caller is no longer a member");
             } else if (isFenced()) {
-                end(
-                        Status.ABORTED.withDescription(
-                                "the caller's member was re-admitted since its hello"));
+                abort("the caller's member was re-admitted since its hello");
             } else if (provisional != null
                     && !provisional.configured().equals(peers.configuredAddresses(hello.from()))) {
-                end(
-                        Status.ABORTED.withDescription(
-                                "the caller's configuration has changed; reconnect to be"
-                                        + " verified"));
+                abort("the caller's configuration has changed; reconnect to be verified");
             }
         }
 
@@ -439,6 +432,10 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         @Override
         public void onCancel() {
             markEnded();
+        }
+
+        void abort(String reason) {
+            end(Status.ABORTED.withDescription(reason));
         }
 
         void end(Status status) {
