@@ -102,7 +102,7 @@ create_client_aot_cache() {
   # Cached adapters are machine code for this CPU, as in the cache for members.
   flags+=(-XX:-AOTAdapterCaching)
   if "$jdk/bin/java" "${flags[@]}" -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$1/train.log" \
-    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path client)" io.jangada.client.cli.Training \
+    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path client)" io.jangada.client.cli.CliTraining \
     >"$1/client-training.log" 2>&1 </dev/null && [[ -e $cache.new ]]; then
     mv "$cache.new" "$cache"
   else

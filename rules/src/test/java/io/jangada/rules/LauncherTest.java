@@ -414,7 +414,7 @@ final class LauncherTest {
         assertThat(run("get", "k").out().lines()).contains(cache);
         assertThat(sandbox.tree().resolve("target/client-training.log"))
                 .content()
-                .contains("-XX:-AOTAdapterCaching", "io.jangada.client.cli.Training");
+                .contains("-XX:-AOTAdapterCaching", "io.jangada.client.cli.CliTraining");
         // The JVM would refuse to start with both.
         sandbox.environment().put("JAVA_TOOL_OPTIONS", "-Xshare:off");
         assertThat(run("get", "k").out().lines()).contains("get").doesNotContain(cache);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import org.junit.jupiter.api.Test;
 
 /** A clone's build ignores a failed training, and client commands then start slowly. */
-final class TrainingTest {
+final class CliTrainingTest {
     @Test
     void everyTrainedCommandSucceeds() {
-        assertThatCode(Training::run).doesNotThrowAnyException();
+        assertThatCode(CliTraining::run).doesNotThrowAnyException();
     }
 }

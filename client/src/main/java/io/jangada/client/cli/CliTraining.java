@@ -39,7 +39,7 @@ import java.util.Map;
  * against a gRPC server in this process, so that the JVM records the classes of a whole call. The
  * JVM loads every recorded class at each start, so rare commands are left out.
  */
-public final class Training {
+public final class CliTraining {
     private static final List<String> COMMANDS =
             List.of(
                     "get key",
@@ -56,7 +56,7 @@ public final class Training {
 
     private static final String TXN = "value(\"key\") = \"a\"\n\nput key b\n\nget key\n\n";
 
-    private Training() {}
+    private CliTraining() {}
 
     /** Fails with an exception unless every command succeeds. */
     public static void main(String[] arguments) throws IOException, IllegalAccessException {
