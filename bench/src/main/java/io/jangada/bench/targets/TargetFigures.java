@@ -110,7 +110,7 @@ final class TargetFigures {
         for (InFlightResult result : results) {
             library.add(
                     new Metric(
-                            BenchOutput.format("%,.0f in flight", result.inFlight()),
+                            BenchOutput.format("%,d in flight", result.inFlight()),
                             "entries/s",
                             true),
                     result.pairs().map(LoadMeasurement::rate),
