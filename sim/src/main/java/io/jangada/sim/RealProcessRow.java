@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import static io.jangada.sim.storage.ScoreboardRow.format;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,13 +26,17 @@ public enum RealProcessRow {
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d writes and fsyncs of a joining member and %,d of the log under load each failed once; a running member stopped within %,d ms, a starting member within %,d ms; the last thread of a member that stopped while joining was gone within %,d ms; 0 writes acknowledged afterwards, 0 lost"
-                    .formatted(
-                            count(counts, "calls of a join"),
-                            count(counts, "calls of a journal"),
-                            count(counts, "most ms until the end"),
-                            count(counts, "most ms until a start was given up"),
-                            count(counts, "most ms until the last thread was gone"));
+            return format(
+                    counts,
+                    "%,d writes and fsyncs of a joining member and %,d of the log under load each"
+                        + " failed once; a running member stopped within %,d ms, a starting member"
+                        + " within %,d ms; the last thread of a member that stopped while joining"
+                        + " was gone within %,d ms; 0 writes acknowledged afterwards, 0 lost",
+                    "calls of a join",
+                    "calls of a journal",
+                    "most ms until the end",
+                    "most ms until a start was given up",
+                    "most ms until the last thread was gone");
         }
     },
     POWER_CUTS(27, "power cuts on ext4 and xfs under load") {
@@ -41,12 +47,14 @@ public enum RealProcessRow {
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d power cuts, each of one, two or all three members (%,d ext4 and %,d xfs disks in all); %,d puts acknowledged, 0 lost, linearizable"
-                    .formatted(
-                            count(counts, "power cuts"),
-                            count(counts, "of ext4"),
-                            count(counts, "of xfs"),
-                            count(counts, "puts acknowledged"));
+            return format(
+                    counts,
+                    "%,d power cuts, each of one, two or all three members (%,d ext4 and %,d xfs"
+                            + " disks in all); %,d puts acknowledged, 0 lost, linearizable",
+                    "power cuts",
+                    "of ext4",
+                    "of xfs",
+                    "puts acknowledged");
         }
     },
     MIXED_FAULTS(28, "a mix of kills, pauses, partitions, failing and slow disks and clock jumps") {
@@ -58,18 +66,22 @@ public enum RealProcessRow {
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d minutes with %,d kills, %,d pauses, %,d partitions, %,d failed disks, %,d slow disks and %,d clock jumps of up to ten hours; %,d puts acknowledged, 0 lost, linearizable; after a fault ended, ten puts succeeded within %,d ms and all members served within %,d ms"
-                    .formatted(
-                            count(counts, "minutes"),
-                            count(counts, "kills"),
-                            count(counts, "pauses"),
-                            count(counts, "partitions"),
-                            count(counts, "stopped by a disk"),
-                            count(counts, "slow disks"),
-                            count(counts, "false clocks"),
-                            count(counts, "puts acknowledged"),
-                            count(counts, "most ms until ten puts"),
-                            count(counts, "most ms until all serve"));
+            return format(
+                    counts,
+                    "%,d minutes with %,d kills, %,d pauses, %,d partitions, %,d failed disks, %,d"
+                            + " slow disks and %,d clock jumps of up to ten hours; %,d puts"
+                            + " acknowledged, 0 lost, linearizable; after a fault ended, ten puts"
+                            + " succeeded within %,d ms and all members served within %,d ms",
+                    "minutes",
+                    "kills",
+                    "pauses",
+                    "partitions",
+                    "stopped by a disk",
+                    "slow disks",
+                    "false clocks",
+                    "puts acknowledged",
+                    "most ms until ten puts",
+                    "most ms until all serve");
         }
     },
     OVERLOAD(29, "tenfold load, clients that do not read responses, 10,000 watches, huge values") {
@@ -84,18 +96,22 @@ public enum RealProcessRow {
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d %% of peak goodput at tenfold load (the mean of %,d rounds, which gave %,d to %,d %%), alongside %,d values of 1.5 MiB and %,d unread responses; %,d transactions rejected, no leader change, at most %,d MiB resident in a member with a 512 MiB heap; %,d watches received all %,d changes"
-                    .formatted(
-                            count(counts, "percent of the peak"),
-                            count(counts, "rounds"),
-                            count(counts, "percent in the worst round"),
-                            count(counts, "percent in the best round"),
-                            count(counts, "huge values"),
-                            count(counts, "answers not read"),
-                            count(counts, "refused"),
-                            count(counts, "MiB resident"),
-                            count(counts, "watches"),
-                            count(counts, "changes heard"));
+            return format(
+                    counts,
+                    "%,d %% of peak goodput at tenfold load (the mean of %,d rounds, which gave %,d"
+                        + " to %,d %%), alongside %,d values of 1.5 MiB and %,d unread responses;"
+                        + " %,d transactions rejected, no leader change, at most %,d MiB resident"
+                        + " in a member with a 512 MiB heap; %,d watches received all %,d changes",
+                    "percent of the peak",
+                    "rounds",
+                    "percent in the worst round",
+                    "percent in the best round",
+                    "huge values",
+                    "answers not read",
+                    "refused",
+                    "MiB resident",
+                    "watches",
+                    "changes heard");
         }
     },
     HOSTILE_TRAFFIC(
@@ -110,13 +126,16 @@ public enum RealProcessRow {
 
         @Override
         String summary(Map<String, Long> counts) {
-            return "%,d minutes with %,d hostile connections to the client and peer ports; %,d concurrent puts with a p99 of %,d us (%,d us undisturbed); no member stopped, 0 lost"
-                    .formatted(
-                            count(counts, "minutes"),
-                            count(counts, "connections"),
-                            count(counts, "puts beside it"),
-                            count(counts, "p99 us beside it"),
-                            count(counts, "p99 us alone"));
+            return format(
+                    counts,
+                    "%,d minutes with %,d hostile connections to the client and peer ports; %,d"
+                        + " concurrent puts with a p99 of %,d us (%,d us undisturbed); no member"
+                        + " stopped, 0 lost",
+                    "minutes",
+                    "connections",
+                    "puts beside it",
+                    "p99 us beside it",
+                    "p99 us alone");
         }
     },
     EVERY_ROUTE(

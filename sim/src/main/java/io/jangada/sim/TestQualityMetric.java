@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import static io.jangada.sim.storage.ScoreboardRow.format;
+
 import java.util.Map;
 
 /**
@@ -48,18 +50,16 @@ enum TestQualityMetric {
     String summary(Map<String, Long> counts) {
         return switch (this) {
             case MUTANTS -> mutants(counts);
-            case PROBES -> "%,d of %,d".formatted(count(counts, "reached"), count(counts, "marks"));
+            case PROBES -> format(counts, "%,d of %,d", "reached", "marks");
             case STATES ->
-                    "%,d, with %,d kinds of transition"
-                            .formatted(count(counts, "states"), count(counts, "kinds of steps"));
+                    format(counts, "%,d, with %,d kinds of transition", "states", "kinds of steps");
             case SPEED ->
-                    "%,d (%,d events per second)"
-                            .formatted(
-                                    count(counts, "simulated seconds per second"),
-                                    count(counts, "events per second"));
-            case SEEDS ->
-                    "%,d (%,d simulated hours)"
-                            .formatted(count(counts, "seeds"), count(counts, "simulated hours"));
+                    format(
+                            counts,
+                            "%,d (%,d events per second)",
+                            "simulated seconds per second",
+                            "events per second");
+            case SEEDS -> format(counts, "%,d (%,d simulated hours)", "seeds", "simulated hours");
         };
     }
 

@@ -24,12 +24,12 @@ final class CommitLegality extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Commit(long commit)) || !commitsAsLeader(server, input)) {
             return null;
         }
         if (input instanceof Input.SnapshotReceived) {
-            return sight.history().committed.matchesUpTo(server.log, commit)
+            return cluster.history().committed.matchesUpTo(server.log, commit)
                     ? null
                     : "%s took entry %d for committed, which no leader has committed"
                             .formatted(server, commit);
@@ -39,9 +39,9 @@ final class CommitLegality extends Invariant {
             return "%s, leader of term %d, committed entry %d, which is from term %d"
                     .formatted(server, term, commit, server.log.term(commit));
         }
-        Members members = sight.configurations().latestAt(server.log, server.log.last());
+        Members members = cluster.configurations().latestAt(server.log, server.log.last());
         Set<ServerId> durableOn =
-                sight.members().stream()
+                cluster.members().stream()
                         .filter(member -> member.hasPersisted(server.log, commit))
                         .map(ShadowMember::id)
                         .collect(Collectors.toCollection(TreeSet::new));

@@ -18,7 +18,7 @@ final class DurableAcknowledgements extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Send(var to, var message))) {
             return null;
         }
@@ -56,7 +56,7 @@ final class DurableAcknowledgements extends Invariant {
 
     @Override
     @Nullable String onRecovery(
-            ClusterView sight, ShadowMember server, HardState hardState, DigestLog log) {
+            ClusterView cluster, ShadowMember server, HardState hardState, DigestLog log) {
         return log.matchesUpTo(server.durable, server.acknowledgedIndex)
                 ? null
                 : "%s restarted without entry %d of term %d, which it had acknowledged"

@@ -17,7 +17,7 @@ final class ElectionSafety extends Invariant {
     }
 
     @Override
-    @Nullable String onStep(ClusterView sight, ShadowMember server, Status now) {
+    @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
         if (now.role() != Standing.LEADER || server.leads(now.currentTerm())) {
             return null;
         }

@@ -14,7 +14,7 @@ final class IndexOrder extends Invariant {
     }
 
     @Override
-    @Nullable String onStep(ClusterView sight, ShadowMember server, Status now) {
+    @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
         return now.lastApplied() <= now.commitIndex()
                         && now.commitIndex() <= now.lastLogIndex()
                         && now.firstLogIndex() - 1 <= now.snapshotIndex()

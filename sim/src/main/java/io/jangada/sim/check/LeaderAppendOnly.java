@@ -13,7 +13,7 @@ final class LeaderAppendOnly extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Append append) || !server.leads()) {
             return null;
         }

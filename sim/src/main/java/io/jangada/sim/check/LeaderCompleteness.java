@@ -15,14 +15,14 @@ final class LeaderCompleteness extends Invariant {
     }
 
     @Override
-    @Nullable String onStep(ClusterView sight, ShadowMember server, Status now) {
+    @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
         if (now.role() != Standing.LEADER || server.leads(now.currentTerm())) {
             return null;
         }
         countComparison();
-        DigestLog committed = sight.history().committed;
+        DigestLog committed = cluster.history().committed;
         long required =
-                sight
+                cluster
                         .history()
                         .lastCommittedInTerm
                         .headMap(now.currentTerm(), true)

@@ -20,7 +20,7 @@ final class LogMatching extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         return switch (output) {
             case Output.Append append ->
                     append.entries().first() - 1 > server.log.last()
@@ -28,17 +28,17 @@ final class LogMatching extends Invariant {
                                     .formatted(server, output)
                             : null;
             case Output.Send(var to, Message.AppendAccepted reply) ->
-                    checkMatchIndex(sight, server, to, reply.term(), reply.matchIndex());
+                    checkMatchIndex(cluster, server, to, reply.term(), reply.matchIndex());
             case Output.Send(var to, Message.HeartbeatReply reply) ->
-                    checkMatchIndex(sight, server, to, reply.term(), reply.matchIndex());
+                    checkMatchIndex(cluster, server, to, reply.term(), reply.matchIndex());
             default -> null;
         };
     }
 
     /** Checks that the log which a follower acknowledges is a prefix of its leader's log. */
     private @Nullable String checkMatchIndex(
-            ClusterView sight, ShadowMember server, ServerId to, long term, long matchIndex) {
-        for (ShadowMember leader : sight.members()) {
+            ClusterView cluster, ShadowMember server, ServerId to, long term, long matchIndex) {
+        for (ShadowMember leader : cluster.members()) {
             if (leader.id().equals(to) && leader.leads(term)) {
                 countComparison();
                 return leader.log.matchesUpTo(server.log, matchIndex)
@@ -67,7 +67,7 @@ final class LogMatching extends Invariant {
 
     @Override
     @Nullable String onRecovery(
-            ClusterView sight, ShadowMember server, HardState hardState, DigestLog log) {
+            ClusterView cluster, ShadowMember server, HardState hardState, DigestLog log) {
         for (long index = 1; index <= log.last(); index++) {
             if (log.digest(index) == 0) {
                 return "%s restarted with entry %d of term %d, which no member ever appended"

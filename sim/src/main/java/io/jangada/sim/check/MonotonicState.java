@@ -15,7 +15,7 @@ final class MonotonicState extends Invariant {
     }
 
     @Override
-    @Nullable String onStep(ClusterView sight, ShadowMember server, Status now) {
+    @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
         Status before = server.previousStatus;
         boolean decreased =
                 before != null
@@ -30,7 +30,7 @@ final class MonotonicState extends Invariant {
 
     @Override
     @Nullable String onRecovery(
-            ClusterView sight, ShadowMember server, HardState hardState, DigestLog log) {
+            ClusterView cluster, ShadowMember server, HardState hardState, DigestLog log) {
         // An entry can become durable before the vote file has its term. The member has sent
         // nothing in that term yet.
         boolean termComesFromLog =

@@ -18,15 +18,15 @@ final class NoCommittedTruncation extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (output instanceof Output.Restore(long write, Snapshot snapshot) && write > 0) {
-            return checkLogReplacement(sight, server, snapshot.lastIncludedIndex());
+            return checkLogReplacement(cluster, server, snapshot.lastIncludedIndex());
         }
         if (!(output instanceof Output.Append append) || !append.truncates()) {
             return null;
         }
         long first = append.entries().first();
-        DigestLog committed = sight.history().committed;
+        DigestLog committed = cluster.history().committed;
         long[] terms = new long[append.entries().count()];
         Arrays.setAll(terms, i -> append.entries().term(first + i));
         int repaired = server.countRepaired(first, terms);
@@ -46,8 +46,8 @@ final class NoCommittedTruncation extends Invariant {
      * its own index.
      */
     private static @Nullable String checkLogReplacement(
-            ClusterView sight, ShadowMember server, long index) {
-        DigestLog committed = sight.history().committed;
+            ClusterView cluster, ShadowMember server, long index) {
+        DigestLog committed = cluster.history().committed;
         long next = index + 1;
         boolean kept =
                 next > Math.min(committed.last(), server.log.last())

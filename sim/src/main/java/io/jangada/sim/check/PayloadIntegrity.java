@@ -20,17 +20,17 @@ final class PayloadIntegrity extends Invariant {
     }
 
     @Override
-    @Nullable String onSend(ClusterView sight, ShadowMember server, Frame frame) {
+    @Nullable String onSend(ClusterView cluster, ShadowMember server, Frame frame) {
         if (!(frame.message() instanceof Message.AppendEntries append)) {
             return PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
                             && repair.message() instanceof RepairMessage.EntryResponse copies
-                    ? checkCopies(sight, server, copies)
+                    ? checkCopies(cluster, server, copies)
                     : null;
         }
         Entries entries = append.entries();
         for (int i = 0; i < entries.count(); i++) {
             long index = entries.first() + i;
-            if (!wasAppended(sight, index, entries.term(index), frame.payloads().get(i))) {
+            if (!wasAppended(cluster, index, entries.term(index), frame.payloads().get(i))) {
                 return describe(server, index, entries.term(index));
             }
         }
@@ -38,18 +38,19 @@ final class PayloadIntegrity extends Invariant {
     }
 
     private static @Nullable String checkCopies(
-            ClusterView sight, ShadowMember server, RepairMessage.EntryResponse copies) {
+            ClusterView cluster, ShadowMember server, RepairMessage.EntryResponse copies) {
         for (int i = 0; i < copies.payloads().size(); i++) {
             long index = copies.first() + i;
-            if (!wasAppended(sight, index, copies.entryTerm(), copies.payloads().get(i))) {
+            if (!wasAppended(cluster, index, copies.entryTerm(), copies.payloads().get(i))) {
                 return describe(server, index, copies.entryTerm());
             }
         }
         return null;
     }
 
-    private static boolean wasAppended(ClusterView sight, long index, long term, Payload payload) {
-        ClusterHistory.EntryDigest known = sight.history().entry(index, term);
+    private static boolean wasAppended(
+            ClusterView cluster, long index, long term, Payload payload) {
+        ClusterHistory.EntryDigest known = cluster.history().entry(index, term);
         return known != null && known.content() == ClusterHistory.contentDigest(payload);
     }
 

@@ -16,7 +16,7 @@ final class ReadIndexSafety extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.ReadReady(long ticket, long readIndex))) {
             return null;
         }

@@ -30,7 +30,7 @@ final class SingleVotePerTerm extends Invariant {
 
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output instanceof Output.Send(var to, var message))) {
             return null;
         }

@@ -20,15 +20,15 @@ final class SnapshotConsistency extends Invariant {
     /** Checks that an offered snapshot names the term and the configuration of its last entry. */
     @Override
     @Nullable String onOutput(
-            ClusterView sight, ShadowMember server, @Nullable Input input, Output output) {
+            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
         if (!(output
                 instanceof
                 Output.Send(var to, Message.InstallSnapshot(var term, Snapshot offered)))) {
             return null;
         }
         long index = offered.lastIncludedIndex();
-        DigestLog committed = sight.history().committed;
-        Members members = sight.configurations().latestAt(committed, index);
+        DigestLog committed = cluster.history().committed;
+        Members members = cluster.configurations().latestAt(committed, index);
         return offered.lastIncludedTerm() == committed.term(index)
                         && offered.members().equals(members)
                 ? null
@@ -38,12 +38,12 @@ final class SnapshotConsistency extends Invariant {
 
     @Override
     @Nullable String onSnapshotTaken(
-            ClusterView sight,
+            ClusterView cluster,
             ShadowMember server,
             long index,
             ClusterHistory.SnapshotDigest snapshot) {
         ClusterHistory.SnapshotDigest known =
-                sight.history().snapshots.putIfAbsent(index, snapshot);
+                cluster.history().snapshots.putIfAbsent(index, snapshot);
         return known == null || known.equals(snapshot)
                 ? null
                 : "the snapshot of %s at entry %d differs from that of other members"
@@ -52,7 +52,7 @@ final class SnapshotConsistency extends Invariant {
 
     @Override
     @Nullable String onSnapshotRestored(
-            ClusterView sight,
+            ClusterView cluster,
             ShadowMember server,
             long index,
             ClusterHistory.SnapshotDigest snapshot) {
@@ -60,7 +60,7 @@ final class SnapshotConsistency extends Invariant {
             return "%s restored a snapshot at entry %d after it had already applied entry %d"
                     .formatted(server, index, server.appliedIndex);
         }
-        ClusterHistory.SnapshotDigest known = sight.history().snapshots.get(index);
+        ClusterHistory.SnapshotDigest known = cluster.history().snapshots.get(index);
         return snapshot.equals(known)
                 ? null
                 : "%s restored a snapshot at entry %d that no member has taken"

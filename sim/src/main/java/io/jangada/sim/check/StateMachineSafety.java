@@ -14,8 +14,8 @@ final class StateMachineSafety extends Invariant {
     }
 
     @Override
-    @Nullable String onStep(ClusterView sight, ShadowMember server, Status now) {
-        DigestLog committed = sight.history().committed;
+    @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
+        DigestLog committed = cluster.history().committed;
         long from = server.previousStatus == null ? 0 : server.previousStatus.commitIndex();
         long to = Math.min(now.commitIndex(), server.log.last());
         if (to <= from) {
@@ -29,7 +29,7 @@ final class StateMachineSafety extends Invariant {
         }
         for (long index = committed.last() + 1; index <= to; index++) {
             committed.put(index, server.log.term(index), server.log.digest(index));
-            sight.history().lastCommittedInTerm.put(now.currentTerm(), index);
+            cluster.history().lastCommittedInTerm.put(now.currentTerm(), index);
         }
         return null;
     }

@@ -1,9 +1,11 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SETTLED;
+
 import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
@@ -18,56 +20,35 @@ import java.util.Map;
  * largest drift that leases allow. Leaders are partitioned away repeatedly to force elections.
  * Clocks never go back, because members read only monotonic clocks.
  */
-public final class ClockFaultRow implements ScoreboardRow {
+public final class ClockFaultRow extends SeededRow {
     private static final int PARTITIONS = 10;
-    private static final long INTERVAL_NANOS = 6 * FaultScenarioRun.SECOND;
-    private static final long PARTITION_NANOS = 3 * FaultScenarioRun.SECOND;
-    private static final long JUMP_MAX_NANOS = 3_600 * FaultScenarioRun.SECOND;
+    private static final long INTERVAL_NANOS = 6 * SECOND;
+    private static final long PARTITION_NANOS = 3 * SECOND;
+    private static final long JUMP_MAX_NANOS = 3_600 * SECOND;
 
     private static final String RUNS = "runs";
     private static final String LEADERS = "leaders";
     private static final String READ_INDEX_READS = "reads by read index, clocks at any pace";
     private static final String LEASE_READS = "reads by lease, clocks within its bound";
 
-    private final int seeds;
-
     /** Creates the row with {@code seeds} runs of each of its two scenarios. */
     public ClockFaultRow(int seeds) {
-        this.seeds = seeds;
-    }
-
-    @Override
-    public int number() {
-        return 21;
-    }
-
-    @Override
-    public String title() {
-        return "clocks that jump or drift";
-    }
-
-    @Override
-    public List<Part> parts() {
-        List<Part> parts = new ArrayList<>();
-        parts.addAll(ScoreboardRow.forEachSeed(seeds, (seed, tally) -> run(seed, false, tally)));
-        parts.addAll(ScoreboardRow.forEachSeed(seeds, (seed, tally) -> run(seed, true, tally)));
-        return parts;
+        super(
+                21,
+                "clocks that jump or drift",
+                seeds,
+                List.of(
+                        (seed, tally) -> run(seed, false, tally),
+                        (seed, tally) -> run(seed, true, tally)));
     }
 
     private static void run(long seed, boolean lease, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "clocks", lease ? 1 : 0);
         int members = choice.happens(0.5) ? 3 : 5;
         List<Trouble> faults = new ArrayList<>();
-        List<Trouble.Link> links = new ArrayList<>();
-        for (int other = 1; other <= members; other++) {
-            links.add(new Trouble.Link(other, 0));
-            links.add(new Trouble.Link(0, other));
-        }
+        List<Trouble.Link> links = FaultScenarioRun.linksOfLeader(members);
         for (int cut = 0; cut < PARTITIONS; cut++) {
-            long at =
-                    FaultScenarioRun.SETTLED
-                            + cut * INTERVAL_NANOS
-                            + choice.between(0, FaultScenarioRun.SECOND);
+            long at = SETTLED + cut * INTERVAL_NANOS + choice.between(0, SECOND);
             for (int member = 1; member <= members; member++) {
                 double rate = lease ? World.LEASE_RATE_MAX : choice.logUniform(0.5, 2);
                 faults.add(new Trouble.Drift(at, member, rate));
@@ -84,24 +65,18 @@ public final class ClockFaultRow implements ScoreboardRow {
                             links,
                             "cut off"));
         }
-        long end =
-                FaultScenarioRun.SETTLED
-                        + PARTITIONS * INTERVAL_NANOS
-                        + 2 * FaultScenarioRun.SECOND;
+        long end = SETTLED + PARTITIONS * INTERVAL_NANOS + 2 * SECOND;
         Setup setup = FaultScenarioRun.setup(members, end);
-        KeyValueLoad clients = new KeyValueLoad(FaultScenarioRun.BUSY);
-        StaleReadDetector reader = new StaleReadDetector(clients);
-        LeaderTimeline leaders = new LeaderTimeline();
-        World.Run run = reader.world(seed, setup, faults).withWitness(leaders).run();
-        FaultScenarioRun result = new FaultScenarioRun(run, leaders, clients.operations());
+        StaleReadDetector reader = new StaleReadDetector();
+        FaultScenarioRun result = reader.run(seed, setup, faults);
         String name = lease ? "by lease" : "by read index";
         tally.count(RUNS);
         if (!result.checkSafety(tally, name)) {
             return;
         }
-        tally.count(LEADERS, run.leaders());
+        tally.count(LEADERS, result.run().leaders());
         if (lease) {
-            tally.count(LEASE_READS, run.coverage().of("probe read-by-lease"));
+            tally.count(LEASE_READS, result.run().coverage().of("probe read-by-lease"));
         } else {
             tally.count(READ_INDEX_READS, reader.reads().size());
         }
@@ -116,20 +91,22 @@ public final class ClockFaultRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(LEASE_READS) > 0
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(LEASE_READS) > 0
                 && tally.of(READ_INDEX_READS) > 0
                 && tally.of(LEADERS) > tally.of(RUNS) * PARTITIONS / 2;
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d runs with %,d leaders; %,d ReadIndex reads while clocks jumped by up to an hour and ran at 0.5 to 2 times their speed, %,d lease reads at 0.95 and 1.05 times; 0 stale"
-                .formatted(
-                        counts.getOrDefault(RUNS, 0L),
-                        counts.getOrDefault(LEADERS, 0L),
-                        counts.getOrDefault(READ_INDEX_READS, 0L),
-                        counts.getOrDefault(LEASE_READS, 0L));
+        return format(
+                counts,
+                "%,d runs with %,d leaders; %,d ReadIndex reads while clocks jumped by up to an"
+                        + " hour and ran at 0.5 to 2 times their speed, %,d lease reads at 0.95 and"
+                        + " 1.05 times; 0 stale",
+                RUNS,
+                LEADERS,
+                READ_INDEX_READS,
+                LEASE_READS);
     }
 }

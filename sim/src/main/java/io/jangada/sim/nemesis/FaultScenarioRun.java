@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One simulated run of a scripted fault scenario, with queries over its history. All times are
@@ -61,6 +62,16 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> o
         return setup(members, CORE, PACE, length);
     }
 
+    /** Returns the links to and from the current leader, for which member 0 stands. */
+    static List<Trouble.Link> linksOfLeader(int members) {
+        List<Trouble.Link> links = new ArrayList<>();
+        for (int other = 1; other <= members; other++) {
+            links.add(new Trouble.Link(other, 0));
+            links.add(new Trouble.Link(0, other));
+        }
+        return links;
+    }
+
     static FaultScenarioRun of(long seed, Setup setup, List<Trouble> faults) {
         return of(seed, setup, BUSY, faults);
     }
@@ -94,8 +105,12 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> o
 
     /** Returns the times at which writes were acknowledged in the interval, in order. */
     private List<Long> writeTimes(long from, long until) {
+        return responseTimes(FaultScenarioRun::isWrite, from, until);
+    }
+
+    private List<Long> responseTimes(Predicate<Operation> kind, long from, long until) {
         return operations.stream()
-                .filter(FaultScenarioRun::isWrite)
+                .filter(kind)
                 .map(Operation::returned)
                 .filter(moment -> moment >= from && moment < until)
                 .sorted()
@@ -132,14 +147,7 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> o
 
     /** Returns the longest time in the interval without a completed read. */
     long longestWithoutRead(long from, long until) {
-        List<Long> answered =
-                operations.stream()
-                        .filter(FaultScenarioRun::isRead)
-                        .map(Operation::returned)
-                        .filter(moment -> moment >= from && moment < until)
-                        .sorted()
-                        .toList();
-        return longestGap(answered, from, until);
+        return longestGap(responseTimes(FaultScenarioRun::isRead, from, until), from, until);
     }
 
     static long longestGap(List<Long> moments, long from, long until) {

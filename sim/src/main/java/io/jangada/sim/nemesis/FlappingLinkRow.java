@@ -1,9 +1,13 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SETTLED;
+
 import io.jangada.raft.Settings;
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Trouble;
 
 import java.util.ArrayList;
@@ -14,12 +18,12 @@ import java.util.Map;
  * Scoreboard row 19: links go down and up every 100 ms, either all links or those of two members
  * out of five.
  */
-public final class FlappingLinkRow implements ScoreboardRow {
+public final class FlappingLinkRow extends SeededRow {
     /** Timeouts so short that ten election timeouts fit within a client's request timeout. */
     private static final Settings CORE = Settings.of(50, 300);
 
-    private static final long INTERVAL_NANOS = 100 * FaultScenarioRun.MS;
-    private static final long END = FaultScenarioRun.SETTLED + 30 * FaultScenarioRun.SECOND;
+    private static final long INTERVAL_NANOS = 100 * MS;
+    private static final long END = SETTLED + 30 * SECOND;
     private static final int MEMBERS = 5;
     private static final String STABLE = "runs with a stable majority";
     private static final String ALL = "runs in which all links flap";
@@ -27,36 +31,22 @@ public final class FlappingLinkRow implements ScoreboardRow {
     private static final String SLOW = "of these, slower than 10 election time-outs";
     private static final String P99 = "milliseconds, the 99th percentile of the worst run";
 
-    private final int seeds;
-
     /** Creates the row with {@code seeds} runs of each of its two scenarios. */
     public FlappingLinkRow(int seeds) {
-        this.seeds = seeds;
-    }
-
-    @Override
-    public int number() {
-        return 19;
-    }
-
-    @Override
-    public String title() {
-        return "links that flap every 100 ms";
-    }
-
-    @Override
-    public List<Part> parts() {
-        List<Part> parts = new ArrayList<>();
-        parts.addAll(ScoreboardRow.forEachSeed(seeds, (seed, tally) -> run(seed, 2, tally)));
-        parts.addAll(ScoreboardRow.forEachSeed(seeds, (seed, tally) -> run(seed, MEMBERS, tally)));
-        return parts;
+        super(
+                19,
+                "links that flap every 100 ms",
+                seeds,
+                List.of(
+                        (seed, tally) -> run(seed, 2, tally),
+                        (seed, tally) -> run(seed, MEMBERS, tally)));
     }
 
     /** Runs one seed in which all links of the first {@code flapping} members flap. */
     private static void run(long seed, int flapping, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "flapping", flapping);
         List<Trouble> cuts = new ArrayList<>();
-        for (long at = FaultScenarioRun.SETTLED; at < END; at += INTERVAL_NANOS) {
+        for (long at = SETTLED; at < END; at += INTERVAL_NANOS) {
             List<Trouble.Link> links = new ArrayList<>();
             for (int from = 1; from <= MEMBERS; from++) {
                 for (int to = 1; to <= MEMBERS; to++) {
@@ -77,32 +67,29 @@ public final class FlappingLinkRow implements ScoreboardRow {
         if (!result.checkSafety(tally, flapping + " members flap") || !stable) {
             return;
         }
-        List<Long> latencies = result.latencies(FaultScenarioRun.SETTLED, END);
+        List<Long> latencies = result.latencies(SETTLED, END);
         long p99 = latencies.get(latencies.size() * 99 / 100);
         long bound = 10 * CORE.electionTimeoutMin();
         tally.count(OPERATIONS, latencies.size());
         tally.count(SLOW, latencies.stream().filter(each -> each >= bound).count());
-        tally.recordMax(P99, p99 / FaultScenarioRun.MS);
+        tally.recordMax(P99, p99 / MS);
         if (p99 >= bound) {
             tally.recordViolation(
-                    "seed %d: the 99th percentile is %d ms"
-                            .formatted(seed, p99 / FaultScenarioRun.MS));
+                    "seed %d: the 99th percentile is %d ms".formatted(seed, p99 / MS));
         }
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0;
-    }
-
-    @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d runs with all links flapping: safe; %,d runs with the links of 2 of 5 members flapping: safe, p99 of the worst run %,d ms; of %,d operations, %,d took longer than 10 election timeouts (3 s)"
-                .formatted(
-                        counts.getOrDefault(ALL, 0L),
-                        counts.getOrDefault(STABLE, 0L),
-                        counts.getOrDefault(P99, 0L),
-                        counts.getOrDefault(OPERATIONS, 0L),
-                        counts.getOrDefault(SLOW, 0L));
+        return format(
+                counts,
+                "%,d runs with all links flapping: safe; %,d runs with the links of 2 of 5 members"
+                    + " flapping: safe, p99 of the worst run %,d ms; of %,d operations, %,d took"
+                    + " longer than 10 election timeouts (3 s)",
+                ALL,
+                STABLE,
+                P99,
+                OPERATIONS,
+                SLOW);
     }
 }

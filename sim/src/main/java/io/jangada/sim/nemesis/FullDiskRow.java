@@ -1,10 +1,15 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SETTLED;
+
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Trouble;
 
 import java.util.ArrayList;
@@ -13,19 +18,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Scoreboard row 10: a disk is full for 30 seconds and then has free space again. */
-public final class FullDiskRow implements ScoreboardRow {
-    private static final long FAULT_NANOS = 30 * FaultScenarioRun.SECOND;
-    private static final long RESUME_MAX_NANOS = 10 * FaultScenarioRun.SECOND;
+public final class FullDiskRow extends SeededRow {
+    private static final long FAULT_NANOS = 30 * SECOND;
+    private static final long RESUME_MAX_NANOS = 10 * SECOND;
 
     /**
      * If all members stop at once, they restart after two election timeouts, and an election takes
      * two more.
      */
-    private static final long READ_GAP_MAX_NANOS = 5 * FaultScenarioRun.ELECTION_TIMEOUT;
+    private static final long READ_GAP_MAX_NANOS = 5 * ELECTION_TIMEOUT;
 
     /** Heavy enough to use up the preallocated segments quickly. */
     private static final KeyValueLoad.Size HEAVY_LOAD =
-            new KeyValueLoad.Size(8, 8, FaultScenarioRun.SECOND / 25, 12 << 10);
+            new KeyValueLoad.Size(8, 8, SECOND / 25, 12 << 10);
 
     private static final String CASES = "runs with a full disk";
     private static final String FULL = "times that a disk had no room";
@@ -33,21 +38,9 @@ public final class FullDiskRow implements ScoreboardRow {
     private static final String READ_GAP = "milliseconds without an answered read, at most";
     private static final String WRITE_RESUMED = "milliseconds from room to the next write, at most";
 
-    private final int seeds;
-
     /** Creates the row with {@code seeds} runs of each of its nine scenarios. */
     public FullDiskRow(int seeds) {
-        this.seeds = seeds;
-    }
-
-    @Override
-    public int number() {
-        return 10;
-    }
-
-    @Override
-    public String title() {
-        return "a full disk when creating a file, writing or calling fsync";
+        super(10, "a full disk when creating a file, writing or calling fsync", seeds, scenarios());
     }
 
     /** The members whose disks are full. */
@@ -64,17 +57,14 @@ public final class FullDiskRow implements ScoreboardRow {
         FORCE
     }
 
-    @Override
-    public List<Part> parts() {
-        List<Part> parts = new ArrayList<>();
+    private static List<SeededPart> scenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
         for (Victim victim : Victim.values()) {
             for (FailingOperation at : FailingOperation.values()) {
-                parts.addAll(
-                        ScoreboardRow.forEachSeed(
-                                seeds, (seed, tally) -> run(seed, victim, at, tally)));
+                scenarios.add((seed, tally) -> run(seed, victim, at, tally));
             }
         }
-        return parts;
+        return scenarios;
     }
 
     private static void run(long seed, Victim victim, FailingOperation what, RowTally tally) {
@@ -83,7 +73,7 @@ public final class FullDiskRow implements ScoreboardRow {
                         .toLowerCase(Locale.ROOT);
         KeyedRandom choice = KeyedRandom.of(seed, "full " + victim + " " + what, 0);
         int members = choice.happens(0.5) ? 3 : 5;
-        long at = FaultScenarioRun.SETTLED + choice.between(0, FaultScenarioRun.SECOND);
+        long at = SETTLED + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
         List<Trouble> schedule = new ArrayList<>();
         int first = victim == Victim.LEADER ? 0 : 1;
@@ -114,33 +104,34 @@ public final class FullDiskRow implements ScoreboardRow {
             tally.recordViolation("%s: %d stops for %d faults".formatted(name, stopped, faults));
         }
         long readGap = result.longestWithoutRead(at, end);
-        tally.recordMax(READ_GAP, readGap / FaultScenarioRun.MS);
+        tally.recordMax(READ_GAP, readGap / MS);
         if (readGap > READ_GAP_MAX_NANOS) {
-            tally.recordViolation(
-                    "%s: no read for %d ms".formatted(name, readGap / FaultScenarioRun.MS));
+            tally.recordViolation("%s: no read for %d ms".formatted(name, readGap / MS));
         }
         if (result.writes(end, end + RESUME_MAX_NANOS) == 0) {
             tally.recordViolation(
                     "%s: no write succeeded within 10 s after space was freed".formatted(name));
         } else {
             tally.recordMax(
-                    WRITE_RESUMED,
-                    result.timeToFirstWrite(end, end + RESUME_MAX_NANOS) / FaultScenarioRun.MS);
+                    WRITE_RESUMED, result.timeToFirstWrite(end, end + RESUME_MAX_NANOS) / MS);
         }
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0 && tally.of(FULL) >= tally.of(CASES);
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(FULL) >= tally.of(CASES);
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d runs: 0 lost; no member stopped twice (%,d stopped once, on a write or fsync); longest gap between reads %,d ms; writes resumed within %,d ms after space was freed (simulated)"
-                .formatted(
-                        counts.getOrDefault(CASES, 0L),
-                        counts.getOrDefault(STOPPED, 0L),
-                        counts.getOrDefault(READ_GAP, 0L),
-                        counts.getOrDefault(WRITE_RESUMED, 0L));
+        return format(
+                counts,
+                "%,d runs: 0 lost; no member stopped twice (%,d stopped once, on a write or fsync);"
+                    + " longest gap between reads %,d ms; writes resumed within %,d ms after space"
+                    + " was freed (simulated)",
+                CASES,
+                STOPPED,
+                READ_GAP,
+                WRITE_RESUMED);
     }
 }

@@ -1,8 +1,11 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 
@@ -10,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Scoreboard row 16: 30 % of all messages are lost, 50 % are duplicated, and all are reordered. */
-public final class MessageStormRow implements ScoreboardRow {
+public final class MessageStormRow extends SeededRow {
     /** The number of runs that the row needs to pass. */
     private static final int RUNS_REQUIRED = 1_000;
 
-    private static final long MINUTE = 60 * FaultScenarioRun.SECOND;
+    private static final long MINUTE = 60 * SECOND;
     private static final double LOST = 0.3;
     private static final double TWICE = 0.5;
     private static final double LATE = 0.3;
@@ -23,9 +26,6 @@ public final class MessageStormRow implements ScoreboardRow {
     private static final String GAP = "milliseconds without an acknowledged write, at most";
     private static final String IDLE_MINUTES = "minutes without a write";
 
-    private final int seeds;
-    private final long minutes;
-
     /**
      * Creates the row.
      *
@@ -33,48 +33,28 @@ public final class MessageStormRow implements ScoreboardRow {
      * @param minutes simulated duration of the faults in each run
      */
     public MessageStormRow(int seeds, long minutes) {
-        this.seeds = seeds;
-        this.minutes = minutes;
-    }
-
-    @Override
-    public int number() {
-        return 16;
-    }
-
-    @Override
-    public String title() {
-        return "messages are lost, duplicated and reordered for an hour";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(seeds, this::run);
+        super(
+                16,
+                "messages are lost, duplicated and reordered for an hour",
+                seeds,
+                List.of((seed, tally) -> run(seed, minutes, tally)));
     }
 
     /** Returns this row's faults, which start after one second. */
     static Trouble storm(long lengthNanos) {
-        return new Trouble.Storm(FaultScenarioRun.SECOND, lengthNanos, LOST, TWICE, LATE);
+        return new Trouble.Storm(SECOND, lengthNanos, LOST, TWICE, LATE);
     }
 
     /** Returns a cluster of three or five members whose messages do not keep their order. */
     static Setup setup(long seed, long lengthNanos) {
-        Setup.Pace pace =
-                new Setup.Pace(
-                        1_000,
-                        40_000,
-                        FaultScenarioRun.MS / 2,
-                        2 * FaultScenarioRun.MS,
-                        FaultScenarioRun.MS / 10,
-                        5 * FaultScenarioRun.MS,
-                        false);
+        Setup.Pace pace = new Setup.Pace(1_000, 40_000, MS / 2, 2 * MS, MS / 10, 5 * MS, false);
         int members = seed % 2 == 0 ? 5 : 3;
         return FaultScenarioRun.setup(members, FaultScenarioRun.CORE, pace, lengthNanos);
     }
 
-    private void run(long seed, RowTally tally) {
-        long end = FaultScenarioRun.SECOND + minutes * MINUTE;
-        KeyValueLoad.Size lightLoad = new KeyValueLoad.Size(2, 4, FaultScenarioRun.SECOND, 256);
+    private static void run(long seed, long minutes, RowTally tally) {
+        long end = SECOND + minutes * MINUTE;
+        KeyValueLoad.Size lightLoad = new KeyValueLoad.Size(2, 4, SECOND, 256);
         FaultScenarioRun result =
                 FaultScenarioRun.of(seed, setup(seed, end), lightLoad, List.of(storm(end)));
         tally.count(RUNS);
@@ -82,10 +62,8 @@ public final class MessageStormRow implements ScoreboardRow {
         if (!result.checkSafety(tally, "storm")) {
             return;
         }
-        tally.recordMax(
-                GAP,
-                result.longestWithoutWrite(FaultScenarioRun.SECOND, end) / FaultScenarioRun.MS);
-        for (long from = FaultScenarioRun.SECOND; from < end; from += MINUTE) {
+        tally.recordMax(GAP, result.longestWithoutWrite(SECOND, end) / MS);
+        for (long from = SECOND; from < end; from += MINUTE) {
             if (result.writes(from, from + MINUTE) == 0) {
                 tally.count(IDLE_MINUTES);
                 tally.recordViolation(
@@ -98,10 +76,8 @@ public final class MessageStormRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(RUNS) >= RUNS_REQUIRED
-                && tally.of(MINUTES) >= 60;
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(RUNS) >= RUNS_REQUIRED && tally.of(MINUTES) >= 60;
     }
 
     @Override

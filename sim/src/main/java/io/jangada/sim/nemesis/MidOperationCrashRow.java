@@ -1,13 +1,17 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Trouble.Activity;
 import io.jangada.sim.world.Trouble.CrashInside;
@@ -21,7 +25,7 @@ import java.util.Map;
  * Scoreboard row 13: crashes members at a disk operation in the middle of recovery, a snapshot,
  * compaction, truncation or a vote, and often again during the restarts that follow.
  */
-public final class MidOperationCrashRow implements ScoreboardRow {
+public final class MidOperationCrashRow extends SeededRow {
     private static final long CRASHES_REQUIRED = 1_000;
     private static final int ROUNDS = 6;
 
@@ -35,39 +39,25 @@ public final class MidOperationCrashRow implements ScoreboardRow {
 
     /** Takes a snapshot every 25 entries and keeps hardly any of the log. */
     private static final SnapshotPolicy SNAPSHOTS =
-            new SnapshotPolicy(1 << 20, 25, 60 * FaultScenarioRun.SECOND, 0, 0, 1 << 20, ELECTION);
+            new SnapshotPolicy(1 << 20, 25, 60 * SECOND, 0, 0, 1 << 20, ELECTION);
 
-    private static final KeyValueLoad.Size LOAD =
-            new KeyValueLoad.Size(5, 8, FaultScenarioRun.SECOND / 20, 1 << 10);
-
-    private final int seeds;
+    private static final KeyValueLoad.Size LOAD = new KeyValueLoad.Size(5, 8, SECOND / 20, 1 << 10);
 
     /**
      * Creates the row with {@code seeds} runs, each of which aims six crashes at every activity.
      */
     public MidOperationCrashRow(int seeds) {
-        this.seeds = seeds;
-    }
-
-    @Override
-    public int number() {
-        return 13;
-    }
-
-    @Override
-    public String title() {
-        return "a crash during recovery, a snapshot, compaction, truncation or a vote";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(seeds, MidOperationCrashRow::run);
+        super(
+                13,
+                "a crash during recovery, a snapshot, compaction, truncation or a vote",
+                seeds,
+                List.of(MidOperationCrashRow::run));
     }
 
     private static void run(long seed, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "crashes inside", 0);
         List<Trouble> faults = new ArrayList<>();
-        long at = 2 * FaultScenarioRun.SECOND;
+        long at = 2 * SECOND;
         for (int round = 0; round < ROUNDS; round++) {
             List<Activity> activities = new ArrayList<>(List.of(Activity.values()));
             activities.add(
@@ -78,18 +68,8 @@ public final class MidOperationCrashRow implements ScoreboardRow {
             }
         }
         faults.sort(Comparator.comparingLong(Trouble::at));
-        Setup setup =
-                new Setup(
-                        3,
-                        3,
-                        CORE,
-                        LIMITS,
-                        5_000,
-                        1024,
-                        at,
-                        false,
-                        SNAPSHOTS,
-                        FaultScenarioRun.PACE);
+        Setup base = FaultScenarioRun.setup(3, CORE, FaultScenarioRun.PACE, at);
+        Setup setup = Setups.withStorage(base, LIMITS, SNAPSHOTS);
         FaultScenarioRun result = FaultScenarioRun.of(seed, setup, LOAD, faults);
         tally.count("runs");
         if (!result.checkSafety(tally, "crashes inside")) {
@@ -140,7 +120,7 @@ public final class MidOperationCrashRow implements ScoreboardRow {
                         choice.happens(0.5),
                         starts,
                         choice.happens(0.6),
-                        choice.spread(FaultScenarioRun.MS, ELECTION)));
+                        choice.spread(MS, ELECTION)));
     }
 
     /** Returns roughly how many disk operations the activity takes. */
@@ -156,30 +136,32 @@ public final class MidOperationCrashRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
+    protected boolean meetsCriterion(RowTally tally) {
         for (Activity activity : Activity.values()) {
             if (tally.of(activity.counted()) < CRASHES_REQUIRED) {
                 return false;
             }
         }
-        return tally.violationCount() == 0
-                && tally.of(CrashInside.REPEATED) >= CRASHES_REQUIRED
+        return tally.of(CrashInside.REPEATED) >= CRASHES_REQUIRED
                 && tally.of("healed") == tally.of("runs");
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d crashes during recovery (%,d of them repeated), %,d while writing a snapshot, %,d while receiving one, %,d during compaction, %,d during truncation, %,d during a vote; %,d writes, 0 lost; %,d of %,d runs recovered"
-                .formatted(
-                        counts.getOrDefault(Activity.RECOVERY.counted(), 0L),
-                        counts.getOrDefault(CrashInside.REPEATED, 0L),
-                        counts.getOrDefault(Activity.IMAGE.counted(), 0L),
-                        counts.getOrDefault(Activity.RECEPTION.counted(), 0L),
-                        counts.getOrDefault(Activity.COMPACTION.counted(), 0L),
-                        counts.getOrDefault(Activity.CUT.counted(), 0L),
-                        counts.getOrDefault(Activity.VOTE.counted(), 0L),
-                        counts.getOrDefault("writes acknowledged", 0L),
-                        counts.getOrDefault("healed", 0L),
-                        counts.getOrDefault("runs", 0L));
+        return format(
+                counts,
+                "%,d crashes during recovery (%,d of them repeated), %,d while writing a snapshot,"
+                    + " %,d while receiving one, %,d during compaction, %,d during truncation, %,d"
+                    + " during a vote; %,d writes, 0 lost; %,d of %,d runs recovered",
+                Activity.RECOVERY.counted(),
+                CrashInside.REPEATED,
+                Activity.IMAGE.counted(),
+                Activity.RECEPTION.counted(),
+                Activity.COMPACTION.counted(),
+                Activity.CUT.counted(),
+                Activity.VOTE.counted(),
+                "writes acknowledged",
+                "healed",
+                "runs");
     }
 }

@@ -1,8 +1,12 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SETTLED;
+
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Trouble;
 
 import java.util.ArrayList;
@@ -14,11 +18,11 @@ import java.util.Map;
  * Scoreboard row 18: partial partitions, in which some links are down but some member still reaches
  * a majority.
  */
-public final class PartialPartitionRow implements ScoreboardRow {
-    private static final long FAULT_NANOS = 60 * FaultScenarioRun.SECOND;
+public final class PartialPartitionRow extends SeededRow {
+    private static final long FAULT_NANOS = 60 * SECOND;
 
     /** The time that the cluster gets to adapt to the partition. */
-    private static final long SETTLING_NANOS = 10 * FaultScenarioRun.ELECTION_TIMEOUT;
+    private static final long SETTLING_NANOS = 10 * ELECTION_TIMEOUT;
 
     private static final int NEW_TERMS_MAX = 3;
     private static final String CASES = "clusters connected in part";
@@ -56,36 +60,26 @@ public final class PartialPartitionRow implements ScoreboardRow {
         }
     }
 
-    private final int seeds;
-
     /** Creates the row with {@code seeds} runs of each of its four scenarios. */
     public PartialPartitionRow(int seeds) {
-        this.seeds = seeds;
+        super(
+                18,
+                "partial partitions: bridges, rings, chains and links that flap in one direction",
+                seeds,
+                scenarios());
     }
 
-    @Override
-    public int number() {
-        return 18;
-    }
-
-    @Override
-    public String title() {
-        return "partial partitions: bridges, rings, chains and links that flap in one direction";
-    }
-
-    @Override
-    public List<Part> parts() {
-        List<Part> parts = new ArrayList<>();
+    private static List<SeededPart> scenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
         for (Topology topology : Topology.values()) {
-            parts.addAll(
-                    ScoreboardRow.forEachSeed(seeds, (seed, tally) -> run(topology, seed, tally)));
+            scenarios.add((seed, tally) -> run(topology, seed, tally));
         }
-        return parts;
+        return scenarios;
     }
 
     private static void run(Topology topology, long seed, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "partial " + topology.label(), 0);
-        long at = FaultScenarioRun.SETTLED + choice.between(0, FaultScenarioRun.SECOND);
+        long at = SETTLED + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
         List<Trouble> cuts =
                 topology == Topology.FLAPS ? flaps(choice, at, end) : cut(topology, at);
@@ -145,10 +139,7 @@ public final class PartialPartitionRow implements ScoreboardRow {
         for (Trouble.Link link : links) {
             Trouble.Link way =
                     choice.happens(0.5) ? link : new Trouble.Link(link.to(), link.from());
-            long longest =
-                    choice.spread(
-                            FaultScenarioRun.ELECTION_TIMEOUT / 10,
-                            5 * FaultScenarioRun.ELECTION_TIMEOUT);
+            long longest = choice.spread(ELECTION_TIMEOUT / 10, 5 * ELECTION_TIMEOUT);
             for (long moment = at; moment < end; ) {
                 long down = Math.min(end - moment, choice.between(longest / 4, longest));
                 flaps.add(new Trouble.Cut(moment, down, List.of(way), "flap"));
@@ -160,17 +151,14 @@ public final class PartialPartitionRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0;
-    }
-
-    @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d clusters, each with a leader; after the first 10 election timeouts, at most %,d new terms in a run, %,d leader changes in all, and %,d writes"
-                .formatted(
-                        counts.getOrDefault(CASES, 0L),
-                        counts.getOrDefault(NEW_TERMS, 0L),
-                        counts.getOrDefault(CHANGES, 0L),
-                        counts.getOrDefault(WRITES, 0L));
+        return format(
+                counts,
+                "%,d clusters, each with a leader; after the first 10 election timeouts, at most"
+                        + " %,d new terms in a run, %,d leader changes in all, and %,d writes",
+                CASES,
+                NEW_TERMS,
+                CHANGES,
+                WRITES);
     }
 }

@@ -1,20 +1,22 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SETTLED;
+
 import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** Scoreboard row 20: a leader is paused for 30 seconds and resumes with reads waiting for it. */
-public final class PausedLeaderRow implements ScoreboardRow {
-    private static final long PAUSE_NANOS = 30 * FaultScenarioRun.SECOND;
+public final class PausedLeaderRow extends SeededRow {
+    private static final long PAUSE_NANOS = 30 * SECOND;
 
     /** A clock rate at which the whole pause appears shorter than an election timeout. */
     private static final double STOPPED_CLOCK_RATE = 0.01;
@@ -23,40 +25,24 @@ public final class PausedLeaderRow implements ScoreboardRow {
     private static final String WAITED = "reads asked of them meanwhile, and served by them later";
     private static final String SERVED = "reads served in all";
 
-    private final int seeds;
-
     /** Creates the row with {@code seeds} runs of one pause each. */
     public PausedLeaderRow(int seeds) {
-        this.seeds = seeds;
-    }
-
-    @Override
-    public int number() {
-        return 20;
-    }
-
-    @Override
-    public String title() {
-        return "a leader paused for 30 s while reads wait for it";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(seeds, PausedLeaderRow::run);
+        super(
+                20,
+                "a leader paused for 30 s while reads wait for it",
+                seeds,
+                List.of(PausedLeaderRow::run));
     }
 
     private static void run(long seed, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "paused", 0);
         int members = choice.happens(0.5) ? 3 : 5;
-        long at = FaultScenarioRun.SETTLED + choice.between(0, FaultScenarioRun.SECOND);
+        long at = SETTLED + choice.between(0, SECOND);
         long end = at + PAUSE_NANOS;
-        Setup setup = FaultScenarioRun.setup(members, end + 5 * FaultScenarioRun.SECOND);
-        KeyValueLoad clients = new KeyValueLoad(FaultScenarioRun.BUSY);
-        StaleReadDetector reader = new StaleReadDetector(clients);
-        LeaderTimeline leaders = new LeaderTimeline();
+        Setup setup = FaultScenarioRun.setup(members, end + 5 * SECOND);
+        StaleReadDetector reader = new StaleReadDetector();
         List<Trouble> faults = seed % 2 == 0 ? suspended(members, at, end) : paused(at);
-        World.Run run = reader.world(seed, setup, faults).withWitness(leaders).run();
-        FaultScenarioRun result = new FaultScenarioRun(run, leaders, clients.operations());
+        FaultScenarioRun result = reader.run(seed, setup, faults);
         tally.count(CASES);
         LeaderTimeline.Tenure old = result.requireLeaderAt(at, tally, "pause");
         if (!result.checkSafety(tally, "pause") || old == null) {
@@ -74,7 +60,7 @@ public final class PausedLeaderRow implements ScoreboardRow {
                 StaleReadDetector.staleReads(reader.reads(), result.operations())) {
             tally.recordViolation("seed %d: stale read %s".formatted(seed, read));
         }
-        if (leaders.after(old, at) == null || old.until() < end) {
+        if (result.leaders().after(old, at) == null || old.until() < end) {
             tally.recordViolation(
                     "seed %d: no new leader was elected, or the old one was not paused"
                             .formatted(seed));
@@ -94,16 +80,10 @@ public final class PausedLeaderRow implements ScoreboardRow {
      */
     private static List<Trouble> suspended(int members, long at, long end) {
         List<Trouble> faults = new ArrayList<>();
-        List<Trouble.Link> links = new ArrayList<>();
-        for (int other = 1; other <= members; other++) {
-            links.add(new Trouble.Link(other, 0));
-            links.add(new Trouble.Link(0, other));
-        }
+        List<Trouble.Link> links = FaultScenarioRun.linksOfLeader(members);
         faults.add(new Trouble.Pause(at, 0, PAUSE_NANOS));
         faults.add(new Trouble.Drift(at, 0, STOPPED_CLOCK_RATE));
-        faults.add(
-                new Trouble.Cut(
-                        at, PAUSE_NANOS + FaultScenarioRun.ELECTION_TIMEOUT / 2, links, "asleep"));
+        faults.add(new Trouble.Cut(at, PAUSE_NANOS + ELECTION_TIMEOUT / 2, links, "asleep"));
         for (int member = 1; member <= members; member++) {
             faults.add(new Trouble.Drift(end, member, 1));
         }
@@ -111,16 +91,18 @@ public final class PausedLeaderRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0 && tally.of(WAITED) > 0;
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(WAITED) > 0;
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d leaders paused, half of them with a stopped clock; %,d reads waited for a paused leader and were served after it resumed, of %,d in all; 0 stale"
-                .formatted(
-                        counts.getOrDefault(CASES, 0L),
-                        counts.getOrDefault(WAITED, 0L),
-                        counts.getOrDefault(SERVED, 0L));
+        return format(
+                counts,
+                "%,d leaders paused, half of them with a stopped clock; %,d reads waited for a"
+                        + " paused leader and were served after it resumed, of %,d in all; 0 stale",
+                CASES,
+                WAITED,
+                SERVED);
     }
 }

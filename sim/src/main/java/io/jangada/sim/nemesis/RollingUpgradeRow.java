@@ -1,11 +1,14 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 
@@ -17,11 +20,10 @@ import java.util.Map;
  * the message faults of {@link MessageStormRow}. Members take frequent snapshots and keep no log
  * before them, so that the two releases exchange snapshots too.
  */
-public final class RollingUpgradeRow implements ScoreboardRow {
+public final class RollingUpgradeRow extends SeededRow {
     /** The number of runs that the row needs to pass. */
     public static final int RUNS_REQUIRED = 100;
 
-    private static final long SECOND = FaultScenarioRun.SECOND;
     private static final long LENGTH_NANOS = 120 * SECOND;
     private static final SnapshotPolicy SNAPSHOTS =
             new SnapshotPolicy(1 << 20, 5, 60 * SECOND, 0, 0, 64L << 20, SECOND / 2);
@@ -32,42 +34,17 @@ public final class RollingUpgradeRow implements ScoreboardRow {
     private static final String WENT_BACK = "member went back to the old release";
     private static final String STOPPED = "old release stopped at the raised version";
 
-    private final int seeds;
-
     /** Creates the row with this number of runs. */
     public RollingUpgradeRow(int seeds) {
-        this.seeds = seeds;
-    }
-
-    @Override
-    public int number() {
-        return 26;
-    }
-
-    @Override
-    public String title() {
-        return "a rolling upgrade while messages are lost, duplicated and reordered";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(seeds, RollingUpgradeRow::run);
+        super(
+                26,
+                "a rolling upgrade while messages are lost, duplicated and reordered",
+                seeds,
+                List.of(RollingUpgradeRow::run));
     }
 
     private static void run(long seed, RowTally tally) {
-        Setup storm = MessageStormRow.setup(seed, LENGTH_NANOS);
-        Setup setup =
-                new Setup(
-                        storm.members(),
-                        storm.voters(),
-                        storm.core(),
-                        storm.limits(),
-                        storm.applyLagMax(),
-                        storm.proposalsMax(),
-                        storm.troubled(),
-                        storm.narrow(),
-                        SNAPSHOTS,
-                        storm.pace());
+        Setup setup = Setups.withSnapshots(MessageStormRow.setup(seed, LENGTH_NANOS), SNAPSHOTS);
         List<Trouble> faults = List.of(MessageStormRow.storm(LENGTH_NANOS));
         KeyValueLoad.Size load = new KeyValueLoad.Size(3, 4, SECOND / 2, 256);
         World.Run run = new Scene(seed, setup, load, faults).world().withRollingUpgrade().run();
@@ -87,18 +64,20 @@ public final class RollingUpgradeRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0 && tally.of(RUNS) >= RUNS_REQUIRED;
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(RUNS) >= RUNS_REQUIRED;
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d seeds of 2 minutes: %,d writes; the version rose in %,d; %,d returns to the old release before that, %,d old members stopped after it"
-                .formatted(
-                        counts.getOrDefault(RUNS, 0L),
-                        counts.getOrDefault(WRITES, 0L),
-                        counts.getOrDefault(RAISED, 0L),
-                        counts.getOrDefault(WENT_BACK, 0L),
-                        counts.getOrDefault(STOPPED, 0L));
+        return format(
+                counts,
+                "%,d seeds of 2 minutes: %,d writes; the version rose in %,d; %,d returns to the"
+                        + " old release before that, %,d old members stopped after it",
+                RUNS,
+                WRITES,
+                RAISED,
+                WENT_BACK,
+                STOPPED);
     }
 }

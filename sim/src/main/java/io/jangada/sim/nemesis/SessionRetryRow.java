@@ -1,5 +1,7 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.load.SessionLoad;
@@ -12,6 +14,7 @@ import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.ScoreboardRow;
 import io.jangada.sim.world.SessionCase;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 
@@ -27,11 +30,10 @@ import java.util.stream.Stream;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class SessionRetryRow implements ScoreboardRow {
+public final class SessionRetryRow extends ScoreboardRow {
     private static final long RETRIES_REQUIRED = 1_000_000;
     private static final int PARTS = 20;
     private static final int SEEDS_PER_PART_MAX = 100;
-    private static final long SECOND = FaultScenarioRun.SECOND;
     private static final List<Family> FAMILIES =
             List.of(
                     Family.SWARM,
@@ -47,20 +49,13 @@ public final class SessionRetryRow implements ScoreboardRow {
     private static final String LEADERS = "leaders";
     private static final String UPGRADES = "cluster version raised";
 
-    @Override
-    public int number() {
-        return 24;
-    }
-
-    @Override
-    public String title() {
-        return "client retries, sent to any member, across failures";
+    public SessionRetryRow() {
+        super(24, "client retries, sent to any member, across failures");
     }
 
     @Override
     public List<Part> parts() {
-        List<Part> parts =
-                new ArrayList<>(ScoreboardRow.forEachSeed(PARTS, SessionRetryRow::runPart));
+        List<Part> parts = new ArrayList<>(forEachSeed(PARTS, SessionRetryRow::runPart));
         parts.add(SessionRetryRow::runFloods);
         return parts;
     }
@@ -88,20 +83,9 @@ public final class SessionRetryRow implements ScoreboardRow {
 
     /** The leader crashes every few seconds, and restores a large table when it starts again. */
     private static void flood(SessionLoad.Flood flood, int snapshotEntries, RowTally tally) {
-        Setup usual = FaultScenarioRun.setup(3, 20 * SECOND);
-        Setup setup =
-                new Setup(
-                        usual.members(),
-                        usual.voters(),
-                        usual.core(),
-                        usual.limits(),
-                        usual.applyLagMax(),
-                        usual.proposalsMax(),
-                        usual.troubled(),
-                        usual.narrow(),
-                        new SnapshotPolicy(
-                                1L << 30, snapshotEntries, 60 * SECOND, 0, 0, 1L << 30, SECOND),
-                        usual.pace());
+        SnapshotPolicy snapshots =
+                new SnapshotPolicy(1L << 30, snapshotEntries, 60 * SECOND, 0, 0, 1L << 30, SECOND);
+        Setup setup = Setups.withSnapshots(FaultScenarioRun.setup(3, 20 * SECOND), snapshots);
         List<Trouble> faults = new ArrayList<>();
         for (long at = 3 * SECOND; at < setup.troubled(); at += 7 * SECOND) {
             faults.add(new Trouble.Crash(at, 0, 5 * SECOND));
@@ -125,23 +109,24 @@ public final class SessionRetryRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(SessionCase.RETRY_ANSWERED.label()) >= RETRIES_REQUIRED
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(SessionCase.RETRY_ANSWERED.label()) >= RETRIES_REQUIRED
                 && tally.of(UPGRADES) > 0
                 && Stream.of(SessionCase.values()).allMatch(each -> tally.of(each.label()) > 0);
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d retries answered in %,d runs with %,d rolling upgrades: %,d by another member, %,d in a later term; %,d sessions expired and %,d were evicted"
-                .formatted(
-                        counts.getOrDefault(SessionCase.RETRY_ANSWERED.label(), 0L),
-                        counts.getOrDefault(RUNS, 0L),
-                        counts.getOrDefault(UPGRADES, 0L),
-                        counts.getOrDefault(SessionCase.RETRY_AT_OTHER_MEMBER.label(), 0L),
-                        counts.getOrDefault(SessionCase.RETRY_IN_LATER_TERM.label(), 0L),
-                        counts.getOrDefault(SessionCase.EXPIRED.label(), 0L),
-                        counts.getOrDefault(SessionCase.EVICTED.label(), 0L));
+        return format(
+                counts,
+                "%,d retries answered in %,d runs with %,d rolling upgrades: %,d by another member,"
+                        + " %,d in a later term; %,d sessions expired and %,d were evicted",
+                SessionCase.RETRY_ANSWERED.label(),
+                RUNS,
+                UPGRADES,
+                SessionCase.RETRY_AT_OTHER_MEMBER.label(),
+                SessionCase.RETRY_IN_LATER_TERM.label(),
+                SessionCase.EXPIRED.label(),
+                SessionCase.EVICTED.label());
     }
 }

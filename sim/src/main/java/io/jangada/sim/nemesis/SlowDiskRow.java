@@ -1,8 +1,13 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.sim.nemesis.FaultScenarioRun.SETTLED;
+
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 
@@ -11,22 +16,15 @@ import java.util.List;
 import java.util.Map;
 
 /** Scoreboard row 11: the disk of one member is 100 times slower, or stuck, for 30 seconds. */
-public final class SlowDiskRow implements ScoreboardRow {
-    private static final long FAULT_NANOS = 30 * FaultScenarioRun.SECOND;
-    private static final long BASELINE_NANOS = 10 * FaultScenarioRun.SECOND;
+public final class SlowDiskRow extends SeededRow {
+    private static final long FAULT_NANOS = 30 * SECOND;
+    private static final long BASELINE_NANOS = 10 * SECOND;
     private static final int SLOWER = 100;
     private static final double STUCK = 1e12;
 
     /** An fsync takes 2 to 20 ms. */
     private static final Setup.Pace PACE =
-            new Setup.Pace(
-                    1_000,
-                    40_000,
-                    2 * FaultScenarioRun.MS,
-                    20 * FaultScenarioRun.MS,
-                    FaultScenarioRun.MS / 10,
-                    FaultScenarioRun.MS,
-                    true);
+            new Setup.Pace(1_000, 40_000, 2 * MS, 20 * MS, MS / 10, MS, true);
 
     private static final String LEADERS = "under the leader";
     private static final String FOLLOWERS = "under a follower";
@@ -36,34 +34,22 @@ public final class SlowDiskRow implements ScoreboardRow {
     private static final String THROUGHPUT_LOST = "percent of the throughput lost, at most";
     private static final String BACK = "the lead came back meanwhile";
 
-    private final int seeds;
-
     /** Creates the row with {@code seeds} runs of each of its four scenarios. */
     public SlowDiskRow(int seeds) {
-        this.seeds = seeds;
+        super(
+                11,
+                "the disk of a leader or follower is 100 times slower or stuck",
+                seeds,
+                scenarios());
     }
 
-    @Override
-    public int number() {
-        return 11;
-    }
-
-    @Override
-    public String title() {
-        return "the disk of a leader or follower is 100 times slower or stuck";
-    }
-
-    @Override
-    public List<Part> parts() {
-        List<Part> parts = new ArrayList<>();
+    private static List<SeededPart> scenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
         for (double times : new double[] {SLOWER, STUCK}) {
-            parts.addAll(
-                    ScoreboardRow.forEachSeed(seeds, (seed, tally) -> run(seed, 0, times, tally)));
-            parts.addAll(
-                    ScoreboardRow.forEachSeed(
-                            seeds, (seed, tally) -> run(seed, 1 + (int) (seed % 3), times, tally)));
+            scenarios.add((seed, tally) -> run(seed, 0, times, tally));
+            scenarios.add((seed, tally) -> run(seed, 1 + (int) (seed % 3), times, tally));
         }
-        return parts;
+        return scenarios;
     }
 
     /** Member 0 stands for the current leader. */
@@ -71,10 +57,7 @@ public final class SlowDiskRow implements ScoreboardRow {
         String name = times == SLOWER ? "slow disk" : "stuck disk";
         KeyedRandom choice = KeyedRandom.of(seed, name, member);
         int members = choice.happens(0.5) ? 3 : 5;
-        long at =
-                FaultScenarioRun.SETTLED
-                        + BASELINE_NANOS
-                        + choice.between(0, FaultScenarioRun.SECOND);
+        long at = SETTLED + BASELINE_NANOS + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
         List<Trouble> faults = List.of(new Trouble.SlowDisk(at, FAULT_NANOS, member, times));
         Setup setup = FaultScenarioRun.setup(members, FaultScenarioRun.CORE, PACE, end);
@@ -103,9 +86,8 @@ public final class SlowDiskRow implements ScoreboardRow {
         if (next == null) {
             return;
         }
-        tally.recordMax(HANDOVER_MILLIS, (next.from() - at) / FaultScenarioRun.MS);
-        if (next.from() - at <= 3 * FaultScenarioRun.ELECTION_TIMEOUT
-                && !next.leader().equals(old.leader())) {
+        tally.recordMax(HANDOVER_MILLIS, (next.from() - at) / MS);
+        if (next.from() - at <= 3 * ELECTION_TIMEOUT && !next.leader().equals(old.leader())) {
             tally.count(MOVED);
         }
         tally.count(
@@ -117,9 +99,8 @@ public final class SlowDiskRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(MOVED) == tally.of(LEADERS)
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(MOVED) == tally.of(LEADERS)
                 && tally.of(HALF) == tally.of(LEADERS) + tally.of(FOLLOWERS);
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
+
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.sim.load.KeyValueLoad;
@@ -9,6 +11,7 @@ import io.jangada.sim.storage.ScoreboardRow;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.Features;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Trouble.Interrupt;
 
@@ -16,12 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Scoreboard row 25: a follower is down until the others have compacted the entries that it lacks.
  * Its snapshot transfer is then interrupted after each chunk, in each of six ways.
  */
-public final class SnapshotInterruptionRow implements ScoreboardRow {
+public final class SnapshotInterruptionRow extends ScoreboardRow {
     private static final String CHUNK_COUNT = "chunks of a snapshot, at most";
 
     /** More chunks than any snapshot of this row has. */
@@ -34,17 +38,10 @@ public final class SnapshotInterruptionRow implements ScoreboardRow {
             new Limits(256 << 10, 16 << 10, 16 << 10, 1 << 20, 64 << 10, 16 << 10, 64, 1 << 10);
 
     private static final SnapshotPolicy SNAPSHOTS =
-            new SnapshotPolicy(
-                    64 << 20,
-                    400,
-                    600 * FaultScenarioRun.SECOND,
-                    0,
-                    0,
-                    64 << 20,
-                    FaultScenarioRun.SECOND / 5);
+            new SnapshotPolicy(64 << 20, 400, 600 * SECOND, 0, 0, 64 << 20, SECOND / 5);
 
     private static final KeyValueLoad.Size LOAD =
-            new KeyValueLoad.Size(8, 48, FaultScenarioRun.SECOND / 20, 4 << 10);
+            new KeyValueLoad.Size(8, 48, SECOND / 20, 4 << 10);
 
     private final long seed;
     private final int step;
@@ -56,18 +53,9 @@ public final class SnapshotInterruptionRow implements ScoreboardRow {
      * @param step 1 to interrupt after every chunk, 2 after every second chunk, and so on
      */
     public SnapshotInterruptionRow(long seed, int step) {
+        super(25, "a lagging follower's snapshot transfer is interrupted after every chunk");
         this.seed = seed;
         this.step = step;
-    }
-
-    @Override
-    public int number() {
-        return 25;
-    }
-
-    @Override
-    public String title() {
-        return "a lagging follower's snapshot transfer is interrupted after every chunk";
     }
 
     @Override
@@ -83,20 +71,9 @@ public final class SnapshotInterruptionRow implements ScoreboardRow {
     }
 
     private static void run(long seed, Trouble.How how, int chunks, RowTally tally) {
-        Trouble interrupt = new Interrupt(FaultScenarioRun.SECOND, 3, chunks, how);
-        Setup base = FaultScenarioRun.setup(3, 10 * FaultScenarioRun.SECOND);
-        Setup setup =
-                new Setup(
-                        3,
-                        3,
-                        base.core(),
-                        LIMITS,
-                        base.applyLagMax(),
-                        base.proposalsMax(),
-                        base.troubled(),
-                        false,
-                        SNAPSHOTS,
-                        base.pace());
+        Trouble interrupt = new Interrupt(SECOND, 3, chunks, how);
+        Setup base = FaultScenarioRun.setup(3, 10 * SECOND);
+        Setup setup = Setups.withStorage(base, LIMITS, SNAPSHOTS);
         // The row compares the snapshot files of both members, and an engine's leader has none.
         Scene scene = new Scene(seed, setup, LOAD, List.of(interrupt));
         FaultScenarioRun result = FaultScenarioRun.of(scene, Features::keepOnHeap);
@@ -148,26 +125,27 @@ public final class SnapshotInterruptionRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        for (Trouble.How how : Trouble.How.values()) {
-            if (tally.of(label(how)) < tally.of(CHUNK_COUNT) || tally.of(CHUNK_COUNT) == 0) {
-                return false;
-            }
-        }
-        return tally.violationCount() == 0;
+    protected boolean meetsCriterion(RowTally tally) {
+        long chunks = tally.of(CHUNK_COUNT);
+        return chunks > 0
+                && Stream.of(Trouble.How.values()).allMatch(how -> tally.of(label(how)) >= chunks);
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "snapshots of up to %,d chunks, interrupted after each chunk: %,d times by a lost connection, %,d by a follower crash, %,d by a follower power cut, %,d by a leader crash, %,d by corruption in transit, %,d by corruption on disk; %,d chunks resent, 0 needlessly; all snapshots identical byte for byte"
-                .formatted(
-                        counts.getOrDefault(CHUNK_COUNT, 0L),
-                        counts.getOrDefault(label(Trouble.How.CONNECTION), 0L),
-                        counts.getOrDefault(label(Trouble.How.PROCESS), 0L),
-                        counts.getOrDefault(label(Trouble.How.POWER), 0L),
-                        counts.getOrDefault(label(Trouble.How.LEADER), 0L),
-                        counts.getOrDefault(label(Trouble.How.DAMAGE_ON_THE_WAY), 0L),
-                        counts.getOrDefault(label(Trouble.How.DAMAGE_AT_REST), 0L),
-                        counts.getOrDefault(Interrupt.AGAIN, 0L));
+        return format(
+                counts,
+                "snapshots of up to %,d chunks, interrupted after each chunk: %,d times by a lost"
+                    + " connection, %,d by a follower crash, %,d by a follower power cut, %,d by a"
+                    + " leader crash, %,d by corruption in transit, %,d by corruption on disk; %,d"
+                    + " chunks resent, 0 needlessly; all snapshots identical byte for byte",
+                CHUNK_COUNT,
+                label(Trouble.How.CONNECTION),
+                label(Trouble.How.PROCESS),
+                label(Trouble.How.POWER),
+                label(Trouble.How.LEADER),
+                label(Trouble.How.DAMAGE_ON_THE_WAY),
+                label(Trouble.How.DAMAGE_AT_REST),
+                Interrupt.AGAIN);
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.sim.nemesis;
 
+import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
+
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.history.Operation;
@@ -26,9 +28,9 @@ import java.util.TreeMap;
  * response of a member that was paused.
  */
 final class StaleReadDetector implements StoreWorkload<Result> {
-    private static final long INTERVAL_NANOS = 20 * FaultScenarioRun.MS;
+    private static final long INTERVAL_NANOS = 20 * MS;
 
-    private final KeyValueLoad load;
+    private final KeyValueLoad load = new KeyValueLoad(FaultScenarioRun.BUSY);
     private final List<ObservedRead> reads = new ArrayList<>();
     private boolean stopped;
 
@@ -38,15 +40,12 @@ final class StaleReadDetector implements StoreWorkload<Result> {
      */
     record ObservedRead(long invoked, int member, long served, long revision) {}
 
-    StaleReadDetector(KeyValueLoad load) {
-        this.load = load;
-    }
-
-    /** Returns a run in which every other read asks for a lease, if the clocks allow that. */
-    World<Result> world(long seed, Setup setup, List<Trouble> faults) {
+    /** Runs a scenario in which every other read asks for a lease, if the clocks allow that. */
+    FaultScenarioRun run(long seed, Setup setup, List<Trouble> faults) {
         World<Result> world = new World<>(seed, setup, faults, this);
         Features.of(world).alwaysUseLeases();
-        return world;
+        LeaderTimeline leaders = new LeaderTimeline();
+        return new FaultScenarioRun(world.withWitness(leaders).run(), leaders, load.operations());
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.jangada.sim.seed;
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
@@ -17,33 +17,20 @@ import java.util.Map;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class ClusterPowerCutRow implements ScoreboardRow {
+public final class ClusterPowerCutRow extends SeededRow {
     private static final long SECOND = 1_000_000_000L;
     private static final int CUTS = 8;
     private static final String HAS_LEADER_AGAIN = "led 5 s after all lost power";
-
-    private final int runs;
 
     /**
      * @param runs the number of runs, each with eight power cuts
      */
     public ClusterPowerCutRow(int runs) {
-        this.runs = runs;
-    }
-
-    @Override
-    public int number() {
-        return 12;
-    }
-
-    @Override
-    public String title() {
-        return "all members lose power at the same instant";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(runs, ClusterPowerCutRow::run);
+        super(
+                12,
+                "all members lose power at the same instant",
+                runs,
+                List.of(ClusterPowerCutRow::run));
     }
 
     /** Cuts the power every six seconds, at a random moment in the second of those seconds. */
@@ -84,17 +71,18 @@ public final class ClusterPowerCutRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(HAS_LEADER_AGAIN) == tally.of("cuts of power");
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(HAS_LEADER_AGAIN) == tally.of("cuts of power");
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d power cuts, %,d writes, 0 lost; a leader was elected within 5 s after %,d of the cuts"
-                .formatted(
-                        counts.getOrDefault("cuts of power", 0L),
-                        counts.getOrDefault("writes acknowledged", 0L),
-                        counts.getOrDefault(HAS_LEADER_AGAIN, 0L));
+        return format(
+                counts,
+                "%,d power cuts, %,d writes, 0 lost; a leader was elected within 5 s after %,d of"
+                        + " the cuts",
+                "cuts of power",
+                "writes acknowledged",
+                HAS_LEADER_AGAIN);
     }
 }

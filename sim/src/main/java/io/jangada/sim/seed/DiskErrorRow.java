@@ -16,7 +16,7 @@ import java.util.Map;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class DiskErrorRow implements ScoreboardRow {
+public final class DiskErrorRow extends ScoreboardRow {
     private static final long SECOND = 1_000_000_000L;
     private static final long SEED = 3;
     private static final String FAILED = "failing operations";
@@ -30,17 +30,8 @@ public final class DiskErrorRow implements ScoreboardRow {
      * @param seconds the simulated length of the run in which each operation fails once
      */
     public DiskErrorRow(long seconds) {
+        super(9, "the n-th write, fsync or directory fsync fails");
         this.seconds = seconds;
-    }
-
-    @Override
-    public int number() {
-        return 9;
-    }
-
-    @Override
-    public String title() {
-        return "the n-th write, fsync or directory fsync fails";
     }
 
     @Override
@@ -82,13 +73,17 @@ public final class DiskErrorRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0 && tally.of(LATE) == 0;
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(LATE) == 0;
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d disk operations each failed once; %,d members stopped too late, 0 lost, all runs recovered (simulated)"
-                .formatted(counts.getOrDefault(FAILED, 0L), counts.getOrDefault(LATE, 0L));
+        return format(
+                counts,
+                "%,d disk operations each failed once; %,d members stopped too late, 0 lost, all"
+                        + " runs recovered (simulated)",
+                FAILED,
+                LATE);
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.sim.seed;
 
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.World;
 
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Map;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class DiskRollbackRow implements ScoreboardRow {
+public final class DiskRollbackRow extends SeededRow {
     /** The number of runs that the row needs to pass. */
     public static final int RUNS_REQUIRED = 60;
 
@@ -25,26 +25,13 @@ public final class DiskRollbackRow implements ScoreboardRow {
     private static final String READMITTED = "member re-admitted";
     private static final String WRITES = "writes acknowledged";
 
-    private final int runs;
-
     /** Creates the row with this number of runs. */
     public DiskRollbackRow(int runs) {
-        this.runs = runs;
-    }
-
-    @Override
-    public int number() {
-        return 15;
-    }
-
-    @Override
-    public String title() {
-        return "wiped, rolled-back, cloned and foreign disks";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(runs, DiskRollbackRow::run);
+        super(
+                15,
+                "wiped, rolled-back, cloned and foreign disks",
+                runs,
+                List.of(DiskRollbackRow::run));
     }
 
     private static void run(long seed, RowTally tally) {
@@ -62,22 +49,23 @@ public final class DiskRollbackRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(RUNS) >= RUNS_REQUIRED
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(RUNS) >= RUNS_REQUIRED
                 && DISKS.stream().allMatch(kind -> tally.of(kind) > 0);
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d seeds: %,d wiped, %,d rolled-back, %,d cloned and %,d foreign disks refused; %,d re-admissions, %,d writes"
-                .formatted(
-                        counts.getOrDefault(RUNS, 0L),
-                        counts.getOrDefault(DISKS.get(0), 0L),
-                        counts.getOrDefault(DISKS.get(1), 0L),
-                        counts.getOrDefault(DISKS.get(2), 0L),
-                        counts.getOrDefault(DISKS.get(3), 0L),
-                        counts.getOrDefault(READMITTED, 0L),
-                        counts.getOrDefault(WRITES, 0L));
+        return format(
+                counts,
+                "%,d seeds: %,d wiped, %,d rolled-back, %,d cloned and %,d foreign disks refused;"
+                        + " %,d re-admissions, %,d writes",
+                RUNS,
+                DISKS.get(0),
+                DISKS.get(1),
+                DISKS.get(2),
+                DISKS.get(3),
+                READMITTED,
+                WRITES);
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.sim.seed;
 
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.DurableCase;
 import io.jangada.sim.world.World;
 
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class DurableMachineRow implements ScoreboardRow {
+public final class DurableMachineRow extends SeededRow {
     /** The number of runs that the row needs to pass. */
     public static final int RUNS_REQUIRED = 300;
 
@@ -33,26 +33,13 @@ public final class DurableMachineRow implements ScoreboardRow {
     private static final String RUNS = "runs";
     private static final String WRITES = "writes acknowledged";
 
-    private final int runs;
-
     /** Creates the row with this number of runs. */
     public DurableMachineRow(int runs) {
-        this.runs = runs;
-    }
-
-    @Override
-    public int number() {
-        return 31;
-    }
-
-    @Override
-    public String title() {
-        return "a durable state machine loses its unflushed tail or its whole state";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(runs, DurableMachineRow::run);
+        super(
+                31,
+                "a durable state machine loses its unflushed tail or its whole state",
+                runs,
+                List.of(DurableMachineRow::run));
     }
 
     private static void run(long seed, RowTally tally) {
@@ -74,9 +61,8 @@ public final class DurableMachineRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(RUNS) >= RUNS_REQUIRED
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(RUNS) >= RUNS_REQUIRED
                 && Stream.of(DurableCase.values()).allMatch(each -> tally.of(each.label()) > 0);
     }
 

@@ -2,7 +2,7 @@ package io.jangada.sim.seed;
 
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.storage.RowTally;
-import io.jangada.sim.storage.ScoreboardRow;
+import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
@@ -17,7 +17,7 @@ import java.util.Map;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class MembershipChurnRow implements ScoreboardRow {
+public final class MembershipChurnRow extends SeededRow {
     private static final long MS = 1_000_000;
 
     /** The changes requested in each run. Some are not possible when their time comes. */
@@ -27,28 +27,15 @@ public final class MembershipChurnRow implements ScoreboardRow {
     private static final String CRASHES = "took effect Crash";
     private static final String LEADERS = "leaders elected";
 
-    private final int runs;
-
     /**
      * @param runs the number of runs, each of which requests 80 changes
      */
     public MembershipChurnRow(int runs) {
-        this.runs = runs;
-    }
-
-    @Override
-    public int number() {
-        return 22;
-    }
-
-    @Override
-    public String title() {
-        return "membership changes, with a crash during each";
-    }
-
-    @Override
-    public List<Part> parts() {
-        return ScoreboardRow.forEachSeed(runs, MembershipChurnRow::run);
+        super(
+                22,
+                "membership changes, with a crash during each",
+                runs,
+                List.of(MembershipChurnRow::run));
     }
 
     private static void run(long seed, RowTally tally) {
@@ -83,20 +70,20 @@ public final class MembershipChurnRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(DONE) >= 10_000
-                && tally.of("healed") == tally.of("runs");
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(DONE) >= 10_000 && tally.of("healed") == tally.of("runs");
     }
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d changes completed, with %,d crashes and %,d leaders; %,d of %,d runs recovered"
-                .formatted(
-                        counts.getOrDefault(DONE, 0L),
-                        counts.getOrDefault(CRASHES, 0L),
-                        counts.getOrDefault(LEADERS, 0L),
-                        counts.getOrDefault("healed", 0L),
-                        counts.getOrDefault("runs", 0L));
+        return format(
+                counts,
+                "%,d changes completed, with %,d crashes and %,d leaders; %,d of %,d runs"
+                        + " recovered",
+                DONE,
+                CRASHES,
+                LEADERS,
+                "healed",
+                "runs");
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * serve all four entries if each has an intact copy, and otherwise be unavailable and name a lost
  * entry.
  */
-public final class CorruptionMatrixRow implements ScoreboardRow {
+public final class CorruptionMatrixRow extends ScoreboardRow {
     private static final int ENTRIES = 4;
     private static final int COMBINATIONS = 1 << (ThreeMemberCluster.SIZE * ENTRIES);
 
@@ -32,17 +32,8 @@ public final class CorruptionMatrixRow implements ScoreboardRow {
 
     /** Runs every {@code step}th combination. */
     CorruptionMatrixRow(int step) {
+        super(2, "every combination of corrupt copies of 4 committed entries on 3 members");
         this.step = step;
-    }
-
-    @Override
-    public int number() {
-        return 2;
-    }
-
-    @Override
-    public String title() {
-        return "every combination of corrupt copies of 4 committed entries on 3 members";
     }
 
     /** The ways in which a copy of an entry is corrupted. */
@@ -137,12 +128,12 @@ public final class CorruptionMatrixRow implements ScoreboardRow {
                                     counts.getOrDefault("safely unavailable, " + kind, 0L),
                                     counts.getOrDefault("beyond recovery, " + kind, 0L)));
         }
-        return text + "%,d wrong".formatted(counts.getOrDefault("wrong", 0L));
+        return text + format(counts, "%,d wrong", "wrong");
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        boolean all = tally.violationCount() == 0;
+    protected boolean meetsCriterion(RowTally tally) {
+        boolean all = true;
         for (CorruptionKind kind : CorruptionKind.values()) {
             all &= tally.of("combinations, " + kind) > 0;
             all &= tally.of("correct, " + kind) == tally.of("recoverable, " + kind);

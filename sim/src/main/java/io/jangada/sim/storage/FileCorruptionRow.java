@@ -26,7 +26,7 @@ import java.util.Map;
  * it is corrupt, a single member saves its bytes in a separate file and warns. A member with peers
  * marks it as suspect, so that it does not count until the peers confirm it.
  */
-public final class FileCorruptionRow implements ScoreboardRow {
+public final class FileCorruptionRow extends ScoreboardRow {
     private static final String TEMPORARY_FILE = "spare.tmp";
     private static final int BYTES_PER_PART = 512;
     private static final String OFFSET = "refused, names file and offset";
@@ -50,18 +50,11 @@ public final class FileCorruptionRow implements ScoreboardRow {
     }
 
     FileCorruptionRow(List<StoredDirectory> directories) {
+        super(
+                14,
+                "every byte of every stored file is flipped, and every file is truncated to every"
+                        + " length");
         this.directories = directories;
-    }
-
-    @Override
-    public int number() {
-        return 14;
-    }
-
-    @Override
-    public String title() {
-        return "every byte of every stored file is flipped, and every file is truncated to every"
-                + " length";
     }
 
     /**
@@ -261,7 +254,7 @@ public final class FileCorruptionRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0 && tally.of("cases") > 0;
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of("cases") > 0;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /** Scoreboard rows 3 to 8: scripts that damage the disks of a {@link ThreeMemberCluster}. */
-public final class RepairRow implements ScoreboardRow {
+public final class RepairRow extends ScoreboardRow {
     private static final String CASES = "cases";
     private static final String CORRECT = "correct";
 
@@ -37,13 +37,10 @@ public final class RepairRow implements ScoreboardRow {
     /** A script, and the number of seeds that it runs with. */
     record Scenario(String name, int cases, Script script) {}
 
-    private final int number;
-    private final String title;
     private final List<Scenario> scenarios;
 
     private RepairRow(int number, String title, List<Scenario> scenarios) {
-        this.number = number;
-        this.title = title;
+        super(number, title);
         this.scenarios = scenarios;
     }
 
@@ -87,8 +84,8 @@ public final class RepairRow implements ScoreboardRow {
     /** Returns this row with only the first {@code cases} of each scenario. */
     RepairRow sample(int cases) {
         return new RepairRow(
-                number,
-                title,
+                number(),
+                title(),
                 scenarios.stream()
                         .map(each ->
                                 new Scenario(each.name, Math.min(cases, each.cases), each.script))
@@ -96,22 +93,11 @@ public final class RepairRow implements ScoreboardRow {
     }
 
     @Override
-    public int number() {
-        return number;
-    }
-
-    @Override
-    public String title() {
-        return title;
-    }
-
-    @Override
     public List<Part> parts() {
         List<Part> parts = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             parts.addAll(
-                    ScoreboardRow.forEachSeed(
-                            scenario.cases, (seed, tally) -> runCase(scenario, seed, tally)));
+                    forEachSeed(scenario.cases, (seed, tally) -> runCase(scenario, seed, tally)));
         }
         return parts;
     }
@@ -133,9 +119,8 @@ public final class RepairRow implements ScoreboardRow {
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of(CORRECT) == scenarios.stream().mapToLong(Scenario::cases).sum();
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(CORRECT) == scenarios.stream().mapToLong(Scenario::cases).sum();
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.Map;
  * and once after the last. Every subset of the pending changes (sectors, file sizes and names)
  * reaches the disk; the other sectors keep their old content or become zeros or garbage.
  */
-public final class WalPowerCutRow implements ScoreboardRow {
+public final class WalPowerCutRow extends ScoreboardRow {
     /**
      * Up to this many pending changes, all subsets are tried; above it, {@link #SAMPLES} random
      * ones.
@@ -42,19 +42,12 @@ public final class WalPowerCutRow implements ScoreboardRow {
     }
 
     WalPowerCutRow(List<WalScript> scripts, Faults faults) {
+        super(
+                1,
+                "a power cut at every write of the log, with every subset of pending changes"
+                        + " persisted");
         this.scripts = scripts;
         this.faults = faults;
-    }
-
-    @Override
-    public int number() {
-        return 1;
-    }
-
-    @Override
-    public String title() {
-        return "a power cut at every write of the log, with every subset of pending changes"
-                + " persisted";
     }
 
     /** Thrown to stop the script at the power cut. */
@@ -165,25 +158,24 @@ public final class WalPowerCutRow implements ScoreboardRow {
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return ("%,d cut points, %,d with all subsets and %,d sampled (up to %d pending changes);"
+        return format(
+                counts,
+                "%,d cut points, %,d with all subsets and %,d sampled (up to %d pending changes);"
                         + " %,d disk states: %,d restarted, %,d lost acknowledged data, %,d needed"
-                        + " manual repair, %,d left the member unable to vote")
-                .formatted(
-                        counts.getOrDefault("boundaries", 0L),
-                        counts.getOrDefault("boundaries with all subsets", 0L),
-                        counts.getOrDefault("boundaries sampled", 0L),
-                        counts.getOrDefault("most units pending", 0L),
-                        counts.getOrDefault("images", 0L),
-                        counts.getOrDefault("restarted", 0L),
-                        counts.getOrDefault("acknowledged and lost", 0L),
-                        counts.getOrDefault("manual steps needed", 0L),
-                        counts.getOrDefault(SUSPECT, 0L));
+                        + " manual repair, %,d left the member unable to vote",
+                "boundaries",
+                "boundaries with all subsets",
+                "boundaries sampled",
+                "most units pending",
+                "images",
+                "restarted",
+                "acknowledged and lost",
+                "manual steps needed",
+                SUSPECT);
     }
 
     @Override
-    public boolean passed(RowTally tally) {
-        return tally.violationCount() == 0
-                && tally.of("images") > 0
-                && tally.of("restarted") == tally.of("images");
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of("images") > 0 && tally.of("restarted") == tally.of("images");
     }
 }
