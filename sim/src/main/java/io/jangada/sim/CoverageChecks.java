@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import static io.jangada.sim.Main.print;
+
 import io.jangada.sim.load.ConsistencyCase;
 import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.seed.Family;
@@ -15,7 +17,7 @@ final class CoverageChecks {
     static final int SEEDS_TO_PUBLISH = 1_000;
 
     private static final int SEEDS_TO_CHECK_FAULT_EFFECTS = 100;
-    private static final int SEEDS_TO_REACH_DURABLE_CASES = 200;
+    private static final int SEEDS_TO_REACH_CASES = 200;
     private static final int SEEDS_TO_REACH_ALL_PROBES = 10_000;
 
     /**
@@ -57,20 +59,16 @@ final class CoverageChecks {
 
     /** Some cases need particular faults, so only the mix has to reach all of them. */
     static int checkDatabaseCoverage(SeedStatistics statistics, Family family) {
-        List<String> unreached = statistics.unreachedDatabaseCases();
-        int all = DatabaseLoad.cases().size();
-        print("database cases reached: %d of %d".formatted(all - unreached.size(), all));
-        if (family == Family.MIX && statistics.runs() >= SEEDS_TO_PUBLISH && !unreached.isEmpty()) {
-            return Main.fail("no run reached " + String.join(", ", unreached));
-        }
-        return 0;
+        return checkCases(statistics, family, "database", DatabaseLoad.cases(), SEEDS_TO_PUBLISH);
     }
 
     /** Like {@link #checkDatabaseCoverage}, for the workloads with durable state machines. */
     static int checkDurableCoverage(
             SeedStatistics statistics, Family family, WorkloadKind workload) {
         List<String> all = workload.durableCases().stream().map(DurableCase::label).toList();
-        return all.isEmpty() ? 0 : checkCases(statistics, family, "durable", all);
+        return all.isEmpty()
+                ? 0
+                : checkCases(statistics, family, "durable", all, SEEDS_TO_REACH_CASES);
     }
 
     /** Like {@link #checkDatabaseCoverage}, for the consistency workload. */
@@ -80,25 +78,18 @@ final class CoverageChecks {
                         .filter(ConsistencyCase::isCommon)
                         .map(ConsistencyCase::label)
                         .toList();
-        return checkCases(statistics, family, "consistency", all);
+        return checkCases(statistics, family, "consistency", all, SEEDS_TO_REACH_CASES);
     }
 
     private static int checkCases(
-            SeedStatistics statistics, Family family, String kind, List<String> all) {
+            SeedStatistics statistics, Family family, String kind, List<String> all, int seedsMin) {
         List<String> unreached = statistics.unreached(all);
         print(
                 "%s cases reached: %d of %d"
                         .formatted(kind, all.size() - unreached.size(), all.size()));
-        if (family == Family.MIX
-                && statistics.runs() >= SEEDS_TO_REACH_DURABLE_CASES
-                && !unreached.isEmpty()) {
+        if (family == Family.MIX && statistics.runs() >= seedsMin && !unreached.isEmpty()) {
             return Main.fail("no run reached " + String.join(", ", unreached));
         }
         return 0;
-    }
-
-    @SuppressWarnings("SystemOut")
-    private static void print(String line) {
-        System.out.println(line);
     }
 }

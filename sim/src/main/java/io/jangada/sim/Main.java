@@ -3,6 +3,7 @@ package io.jangada.sim;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
+import java.nio.file.Path;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -36,6 +37,16 @@ public final class Main {
         line.setParameterExceptionHandler(
                 (wrong, ignored) -> fail(String.valueOf(wrong.getMessage())));
         return line.execute(arguments);
+    }
+
+    /** Returns the checkout that the launcher runs from. */
+    static Path root() {
+        return Path.of(System.getProperty("jangada.root", ""));
+    }
+
+    @SuppressWarnings("SystemOut")
+    static void print(String line) {
+        System.out.println(line);
     }
 
     @SuppressWarnings("SystemOut")

@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import static io.jangada.sim.Main.print;
+
 import io.jangada.sim.mutants.InvalidMutantException;
 import io.jangada.sim.mutants.Mutant;
 import io.jangada.sim.mutants.MutantCatalogue;
@@ -50,7 +52,7 @@ final class MutantSuiteRun {
      *     publish the result on the scoreboard page
      */
     int run(boolean write) throws IOException, InterruptedException {
-        Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();
+        Path root = Main.root().toAbsolutePath();
         List<Mutant> mutants;
         try {
             mutants = MutantCatalogue.read(root);
@@ -68,7 +70,7 @@ final class MutantSuiteRun {
                         .toList();
         long started = System.nanoTime();
         List<MutantResult> rows = rows(root, chosen, !write, new StderrListener());
-        MutantTable.lines(rows).forEach(MutantSuiteRun::print);
+        MutantTable.lines(rows).forEach(Main::print);
         boolean good = rows.stream().allMatch(MutantResult::isSuccess);
         if (write && !good) {
             return Main.fail(
@@ -144,10 +146,5 @@ final class MutantSuiteRun {
         public void onResult(MutantResult row) {
             System.err.println(row.id() + ": " + row.verdict());
         }
-    }
-
-    @SuppressWarnings("SystemOut")
-    private static void print(String line) {
-        System.out.println(line);
     }
 }

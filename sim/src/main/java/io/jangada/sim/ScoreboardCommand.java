@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import static io.jangada.sim.Main.print;
+
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.ScoreboardRow;
 
@@ -107,7 +109,7 @@ final class ScoreboardCommand implements Callable<Integer> {
         RowTally tally = runParts(row.parts());
         double seconds = Math.round((System.nanoTime() - started) / 1e8) / 10.0;
         tally.counts().forEach((what, times) -> print("%,12d  %s".formatted(times, what)));
-        tally.violations().stream().limit(VIOLATIONS_SHOWN_MAX).forEach(ScoreboardCommand::print);
+        tally.violations().stream().limit(VIOLATIONS_SHOWN_MAX).forEach(Main::print);
         String figures = row.summary(tally.counts());
         print(
                 "%s in %.1f s: %s"
@@ -168,10 +170,5 @@ final class ScoreboardCommand implements Callable<Integer> {
         String head =
                 new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         return git.waitFor() == 0 ? head : "unknown";
-    }
-
-    @SuppressWarnings("SystemOut")
-    private static void print(String line) {
-        System.out.println(line);
     }
 }

@@ -105,11 +105,6 @@ final class SeedStatistics {
         }
     }
 
-    /** The situations that the database workload counts and that no run reached. */
-    List<String> unreachedDatabaseCases() {
-        return unreached(DatabaseLoad.cases());
-    }
-
     /** Those of the coverage counters that no run reached. */
     List<String> unreached(List<String> counters) {
         return counters.stream().filter(counter -> !seeds.containsKey(counter)).toList();

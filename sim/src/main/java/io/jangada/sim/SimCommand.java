@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import static io.jangada.sim.Main.print;
+
 import com.google.gson.Gson;
 
 import io.jangada.sim.check.Violation;
@@ -29,7 +31,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -310,7 +311,7 @@ final class SimCommand implements Callable<Integer> {
         World<?> world = plan.world(scene);
         if (trace) {
             print("running " + plan.options());
-            world.withTrace(SimCommand::print);
+            world.withTrace(Main::print);
         }
         World.Run run = world.run();
         print(
@@ -374,27 +375,22 @@ final class SimCommand implements Callable<Integer> {
         } else {
             checkpoint.delete();
         }
-        int exit =
-                report(aggregator.statistics(), (double) aggregator.elapsedNanos() / SECOND_NANOS);
+        SeedStatistics statistics = aggregator.statistics();
+        int exit = report(statistics, (double) aggregator.elapsedNanos() / SECOND_NANOS);
         if (exit == 0 && chosen.workloads().contains(WorkloadKind.DATABASE)) {
-            exit = CoverageChecks.checkDatabaseCoverage(aggregator.statistics(), chosen.family());
+            exit = CoverageChecks.checkDatabaseCoverage(statistics, chosen.family());
         }
         if (exit == 0) {
             exit =
                     CoverageChecks.checkDurableCoverage(
-                            aggregator.statistics(),
-                            chosen.family(),
-                            chosen.workloads().getFirst());
+                            statistics, chosen.family(), chosen.workloads().getFirst());
         }
         if (exit == 0 && chosen.workloads().contains(WorkloadKind.CONSISTENCY)) {
-            exit =
-                    CoverageChecks.checkConsistencyCoverage(
-                            aggregator.statistics(), chosen.family());
+            exit = CoverageChecks.checkConsistencyCoverage(statistics, chosen.family());
         }
         if (write && exit == 0) {
-            Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();
-            for (Map.Entry<TestQualityMetric, Map<String, Long>> entry :
-                    aggregator.statistics().metricCounts().entrySet()) {
+            Path root = Main.root().toAbsolutePath();
+            for (var entry : statistics.metricCounts().entrySet()) {
                 MetricMeasurement.of(
                                 entry.getKey(), root, aggregator.elapsedNanos(), entry.getValue())
                         .write(root, entry.getKey());
@@ -422,7 +418,7 @@ final class SimCommand implements Callable<Integer> {
             options += " --profile " + profile;
             name = profile + "-" + name;
         }
-        Path root = Path.of(System.getProperty("jangada.root", ""));
+        Path root = Main.root();
         Path file =
                 checkpointFile == null ? root.resolve("target/sim").resolve(name) : checkpointFile;
         return new SeedCheckpoint(
@@ -457,7 +453,7 @@ final class SimCommand implements Callable<Integer> {
     }
 
     private int report(SeedStatistics statistics, double seconds) {
-        statistics.reportLines().forEach(SimCommand::print);
+        statistics.reportLines().forEach(Main::print);
         print("");
         print(
                 "%,d seeds of family %s in %.1f s: no invariant violated"
@@ -481,8 +477,7 @@ final class SimCommand implements Callable<Integer> {
                                 Draw.WORLDS,
                                 plan.options()));
         List<FailureTrace> traces = new ArrayList<>();
-        FailureReport.lines(scene, plan, run.nanos(), violation, traces::add)
-                .forEach(SimCommand::print);
+        FailureReport.lines(scene, plan, run.nanos(), violation, traces::add).forEach(Main::print);
         Path saved =
                 failureFile("%s-%d-%s".formatted(family, scene.seed(), plan.workload().word()));
         traces.forEach(steps -> save(steps, saved));
@@ -490,7 +485,7 @@ final class SimCommand implements Callable<Integer> {
     }
 
     private Path failureFile(String name) {
-        Path root = Path.of(System.getProperty("jangada.root", ""));
+        Path root = Main.root();
         return failureFile == null
                 ? root.resolve("target/sim/failure-" + name + ".json")
                 : failureFile;
@@ -505,10 +500,5 @@ final class SimCommand implements Callable<Integer> {
         } catch (IOException failed) {
             print("cannot save the steps to %s: %s".formatted(target, failed));
         }
-    }
-
-    @SuppressWarnings("SystemOut")
-    private static void print(String line) {
-        System.out.println(line);
     }
 }

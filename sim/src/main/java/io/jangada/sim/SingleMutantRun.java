@@ -19,7 +19,7 @@ final class SingleMutantRun {
     private SingleMutantRun() {}
 
     static int runSeed(String id, long seed, Path failureFile) throws IOException {
-        Path root = Path.of(System.getProperty("jangada.root", "")).toAbsolutePath();
+        Path root = Main.root().toAbsolutePath();
         try (MutantCompiler workshop =
                 new MutantCompiler(root, System.getProperty("java.class.path"))) {
             for (Mutant mutant : MutantCatalogue.read(root)) {

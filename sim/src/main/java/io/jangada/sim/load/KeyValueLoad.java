@@ -1,13 +1,9 @@
 package io.jangada.sim.load;
 
-import io.jangada.database.Database;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
-import io.jangada.node.Image;
-import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
-import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.history.CommittedRevision;
 import io.jangada.sim.history.History;
@@ -73,7 +69,7 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
 
     @Override
     public StateMachine<Result> machine() {
-        return new RecordingDatabase(new Database());
+        return new RecordingDatabase();
     }
 
     @Override
@@ -107,39 +103,13 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
      * The product's database, which also records the changes of each revision when the first member
      * applies it.
      */
-    private final class RecordingDatabase implements StateMachine<Result> {
-        private final Database database;
-
-        RecordingDatabase(Database database) {
-            this.database = database;
-        }
-
+    private final class RecordingDatabase extends ObservedDatabase {
         @Override
         public Result apply(long index, Bytes command) {
             long before = database.store().revision();
             Result result = database.apply(index, command);
             recordRevision(database.store(), before);
             return result;
-        }
-
-        @Override
-        public @Nullable ResultCodec<Result> resultCodec() {
-            return database.resultCodec();
-        }
-
-        @Override
-        public void clusterVersionRaised(int version) {
-            database.clusterVersionRaised(version);
-        }
-
-        @Override
-        public Image snapshot() {
-            return database.snapshot();
-        }
-
-        @Override
-        public Loader restorer() {
-            return database.restorer();
         }
     }
 

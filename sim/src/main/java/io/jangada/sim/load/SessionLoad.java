@@ -1,12 +1,8 @@
 package io.jangada.sim.load;
 
-import io.jangada.database.Database;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
-import io.jangada.node.Image;
-import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
-import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
@@ -130,9 +126,7 @@ public final class SessionLoad implements StoreWorkload<Result> {
     }
 
     /** The product's database, which tells the ledger what it applies. */
-    private final class LedgerDatabase implements StateMachine<Result> {
-        private final Database database = new Database();
-
+    private final class LedgerDatabase extends ObservedDatabase {
         @Override
         public Result apply(long index, Bytes command) {
             Result result = database.apply(index, command);
@@ -142,28 +136,8 @@ public final class SessionLoad implements StoreWorkload<Result> {
         }
 
         @Override
-        public ResultCodec<Result> resultCodec() {
-            return database.resultCodec();
-        }
-
-        @Override
-        public void clusterVersionRaised(int version) {
-            database.clusterVersionRaised(version);
-        }
-
-        @Override
         public boolean maintain() {
             return database.maintain();
-        }
-
-        @Override
-        public Image snapshot() {
-            return database.snapshot();
-        }
-
-        @Override
-        public Loader restorer() {
-            return database.restorer();
         }
     }
 

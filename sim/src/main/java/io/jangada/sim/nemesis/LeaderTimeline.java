@@ -57,14 +57,7 @@ final class LeaderTimeline implements Witness {
                         onServe(id);
                     }
                 }
-                case Output.SaveHardState ignored -> {}
-                case Output.Append ignored -> {}
-                case Output.FetchSnapshot ignored -> {}
-                case Output.Restore ignored -> {}
-                case Output.Refuse ignored -> {}
-                case Output.Reconfigured ignored -> {}
-                case Output.ChangeEnded ignored -> {}
-                case Output.TransferEnded ignored -> {}
+                default -> {}
             }
         }
     }

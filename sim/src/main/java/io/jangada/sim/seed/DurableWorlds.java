@@ -7,6 +7,7 @@ import io.jangada.sim.load.SessionLoad;
 import io.jangada.sim.load.consistency.ConsistencyLoad;
 import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.World;
 
 /** Builds the runs of the workloads with durable state machines. */
@@ -60,10 +61,7 @@ final class DurableWorlds {
     static Setup setup(Scene scene) {
         Setup setup = scene.setup();
         Limits limits = setup.limits();
-        return new Setup(
-                setup.members(),
-                setup.voters(),
-                setup.core(),
+        Limits smallChunks =
                 new Limits(
                         limits.segmentBytes(),
                         limits.identifierBytes(),
@@ -72,12 +70,7 @@ final class DurableWorlds {
                         limits.batchBytesMax(),
                         limits.recentBytesMax(),
                         limits.fetchesMax(),
-                        CHUNK_BYTES),
-                setup.applyLagMax(),
-                setup.proposalsMax(),
-                setup.troubled(),
-                setup.narrow(),
-                setup.snapshots(),
-                setup.pace());
+                        CHUNK_BYTES);
+        return Setups.withStorage(setup, smallChunks, setup.snapshots());
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.sim.seed;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,30 +19,36 @@ public enum Family {
     /** No faults. */
     CALM,
     /** Process crashes. */
-    CRASH,
+    CRASH(FaultKind.CRASH),
     /** Power cuts, also during recovery. */
-    POWER,
+    POWER(FaultKind.POWER, FaultKind.CUT_OFF_START),
     /** Network partitions. */
-    PARTITION,
+    PARTITION(FaultKind.PARTITION),
     /** Partitions, stalled links, connection resets, and lost, duplicated and delayed messages. */
-    NETWORK,
+    NETWORK(FaultKind.PARTITION, FaultKind.CLOG, FaultKind.RESET, FaultKind.STORM),
     /** I/O errors, slow disks, full disks and power cuts. */
-    DISK,
+    DISK(FaultKind.DISK_FAULT, FaultKind.SLOW_DISK, FaultKind.FULL_DISK, FaultKind.POWER),
     /** Process pauses, clock drift and clock jumps. */
-    CLOCK,
+    CLOCK(FaultKind.PAUSE, FaultKind.DRIFT, FaultKind.LEAP),
     /** Bit rot on the disks of a minority, and power cuts. */
-    ROT,
+    ROT(FaultKind.ROT, FaultKind.POWER),
     /** Leadership transfers. */
-    TRANSFER,
+    TRANSFER(FaultKind.TRANSFER),
     /** Membership changes, combined with crashes, power cuts, partitions, resets and transfers. */
-    MEMBERS,
+    MEMBERS(
+            FaultKind.CHANGE,
+            FaultKind.CRASH,
+            FaultKind.POWER,
+            FaultKind.PARTITION,
+            FaultKind.RESET,
+            FaultKind.TRANSFER),
     /** A stale leader: it is partitioned away, and its slow clock delays its stepping down. */
-    STALE,
+    STALE(FaultKind.STALE),
     /**
      * The leader is partitioned away, sometimes right after starting a leadership transfer, with as
      * much clock drift as lease reads allow.
      */
-    LEASE,
+    LEASE(FaultKind.LEASE),
     /** Leader churn: one leader after another is partitioned away soon after its election. */
     SUCCESSION,
     /** One member has a higher term than all others and a stale log. */
@@ -67,7 +74,7 @@ public enum Family {
      */
     IMPATIENT,
     /** Disks silently lose or misdirect a write, or return stale data. */
-    LIES;
+    LIES(FaultKind.LIE);
 
     /** A kind of fault that a family enables or disables as a whole. */
     enum FaultKind {
@@ -92,49 +99,19 @@ public enum Family {
         CHANGE,
     }
 
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<FaultKind> kinds;
+
+    Family(FaultKind... kinds) {
+        this.kinds = List.of(kinds);
+    }
+
     Set<FaultKind> kinds() {
-        return switch (this) {
-            case MIX,
-                    CALM,
-                    SUCCESSION,
-                    AHEAD,
-                    HEIRS,
-                    OUTDATED,
-                    AUDIENCE,
-                    REPLACEMENT,
-                    UNHEARD,
-                    IMPATIENT ->
-                    EnumSet.noneOf(FaultKind.class);
-            case SWARM ->
-                    EnumSet.complementOf(
-                            EnumSet.of(FaultKind.LEASE, FaultKind.LIE, FaultKind.CHANGE));
-            case CRASH -> EnumSet.of(FaultKind.CRASH);
-            case POWER -> EnumSet.of(FaultKind.POWER, FaultKind.CUT_OFF_START);
-            case PARTITION -> EnumSet.of(FaultKind.PARTITION);
-            case NETWORK ->
-                    EnumSet.of(
-                            FaultKind.PARTITION, FaultKind.CLOG, FaultKind.RESET, FaultKind.STORM);
-            case DISK ->
-                    EnumSet.of(
-                            FaultKind.DISK_FAULT,
-                            FaultKind.SLOW_DISK,
-                            FaultKind.FULL_DISK,
-                            FaultKind.POWER);
-            case CLOCK -> EnumSet.of(FaultKind.PAUSE, FaultKind.DRIFT, FaultKind.LEAP);
-            case ROT -> EnumSet.of(FaultKind.ROT, FaultKind.POWER);
-            case TRANSFER -> EnumSet.of(FaultKind.TRANSFER);
-            case MEMBERS ->
-                    EnumSet.of(
-                            FaultKind.CHANGE,
-                            FaultKind.CRASH,
-                            FaultKind.POWER,
-                            FaultKind.PARTITION,
-                            FaultKind.RESET,
-                            FaultKind.TRANSFER);
-            case STALE -> EnumSet.of(FaultKind.STALE);
-            case LEASE -> EnumSet.of(FaultKind.LEASE);
-            case LIES -> EnumSet.of(FaultKind.LIE);
-        };
+        if (this == SWARM) {
+            return EnumSet.complementOf(
+                    EnumSet.of(FaultKind.LEASE, FaultKind.LIE, FaultKind.CHANGE));
+        }
+        return kinds.isEmpty() ? EnumSet.noneOf(FaultKind.class) : EnumSet.copyOf(kinds);
     }
 
     /**

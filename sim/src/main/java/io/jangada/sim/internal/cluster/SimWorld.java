@@ -5,6 +5,7 @@ import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
@@ -320,55 +321,50 @@ public final class SimWorld<R> {
                                 && cut.at() <= to);
     }
 
-    Member.Instruments instruments(SimHost<R> host) {
-        return new Member.Instruments(
-                probe -> coverage.count("probe " + probe),
-                (raft, input, payloads, outputs) -> {
-                    oracle.stepped(host.id, raft, input, payloads, outputs);
-                    for (Extension each : extensions) {
-                        each.onStep(host, raft, input, payloads, outputs);
+    void stepped(
+            SimHost<R> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        oracle.stepped(host.id, raft, input, payloads, outputs);
+        for (Extension each : extensions) {
+            each.onStep(host, raft, input, payloads, outputs);
+        }
+        stateCoverage.stepped(host.number, input, raft.status());
+        recoveryCheck.checkWorstPowerCut(host, outputs);
+        if (input instanceof Input.ElectionElapsed) {
+            coverage.count("early campaigns"); // A timeout would arrive as a Tick.
+        }
+        if (input instanceof Input.Compact(long upTo)) {
+            trace(host.id, "compacts its log up to", upTo);
+        }
+        for (Output output : outputs) {
+            switch (output) {
+                case Output.Changed(var standing, var term, var leader) -> {
+                    trace(host.id, "is", standing, "in term", term);
+                    if (standing == Standing.LEADER) {
+                        leaders++;
+                        faultInjector.onLeaderElected();
                     }
-                    stateCoverage.stepped(host.number, input, raft.status());
-                    recoveryCheck.checkWorstPowerCut(host, outputs);
-                    if (input instanceof Input.ElectionElapsed) {
-                        coverage.count("early campaigns"); // A timeout would arrive as a Tick.
-                    }
-                    if (input instanceof Input.Compact(long upTo)) {
-                        trace(host.id, "compacts its log up to", upTo);
-                    }
-                    for (Output output : outputs) {
-                        switch (output) {
-                            case Output.Changed(var standing, var term, var leader) -> {
-                                trace(host.id, "is", standing, "in term", term);
-                                if (standing == Standing.LEADER) {
-                                    leaders++;
-                                    faultInjector.onLeaderElected();
-                                }
-                            }
-                            case Output.SaveHardState(var hardState) ->
-                                    trace(host.id, "saves", hardState);
-                            case Output.Append append -> {
-                                host.crashPoints.onAppend(append.truncates());
-                                trace(host.id, "appends", append.entries());
-                            }
-                            case Output.Commit(var index) -> trace(host.id, "commits", index);
-                            case Output.Reconfigured(var next) ->
-                                    trace(host.id, "has configuration", next);
-                            case Output.Restore restore -> {
-                                coverage.count("snapshots restored");
-                                host.crashPoints.onRestore(restore);
-                                trace(host.id, "restores", restore.snapshot());
-                            }
-                            case Output.FetchSnapshot fetch ->
-                                    host.crashPoints.onFetchSnapshot(fetch.snapshot());
-                            case Output.Send ignored -> {}
-                            case Output.ReadReady ignored -> {}
-                            case Output.Refuse ignored -> {}
-                            case Output.ChangeEnded ignored -> {}
-                            case Output.TransferEnded ignored -> {}
-                        }
-                    }
-                });
+                }
+                case Output.SaveHardState(var hardState) -> trace(host.id, "saves", hardState);
+                case Output.Append append -> {
+                    host.crashPoints.onAppend(append.truncates());
+                    trace(host.id, "appends", append.entries());
+                }
+                case Output.Commit(var index) -> trace(host.id, "commits", index);
+                case Output.Reconfigured(var next) -> trace(host.id, "has configuration", next);
+                case Output.Restore restore -> {
+                    coverage.count("snapshots restored");
+                    host.crashPoints.onRestore(restore);
+                    trace(host.id, "restores", restore.snapshot());
+                }
+                case Output.FetchSnapshot fetch ->
+                        host.crashPoints.onFetchSnapshot(fetch.snapshot());
+                case Output.Send ignored -> {}
+                case Output.ReadReady ignored -> {}
+                case Output.Refuse ignored -> {}
+                case Output.ChangeEnded ignored -> {}
+                case Output.TransferEnded ignored -> {}
+            }
+        }
     }
 
     void repaired(SimHost<R> host, Raft raft, RepairInput input, List<Output> outputs) {

@@ -8,29 +8,17 @@ import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.RepairInput;
 import io.jangada.sim.world.Witness;
-import io.jangada.sim.world.World;
 
 import java.util.List;
 
 /**
- * An observer of a member's core that also forwards each step to the run's {@link Witness}, and
- * each step of a repair to the {@link World}.
+ * Forwards each step of a member's core to the {@link SimWorld} and to the run's {@link Witness}.
  */
-final class WitnessObserver<R> implements Observer {
-    private final SimWorld<R> world;
-    private final SimHost<R> host;
-    private final Observer observer;
-
-    private WitnessObserver(SimWorld<R> world, SimHost<R> host, Observer observer) {
-        this.world = world;
-        this.host = host;
-        this.observer = observer;
-    }
-
+record WitnessObserver<R>(SimWorld<R> world, SimHost<R> host) implements Observer {
     static <R> Member.Instruments instruments(SimWorld<R> world, SimHost<R> host) {
-        Member.Instruments given = world.instruments(host);
         return new Member.Instruments(
-                given.probes(), new WitnessObserver<>(world, host, given.observer()));
+                probe -> world.coverage().count("probe " + probe),
+                new WitnessObserver<>(world, host));
     }
 
     @Override
@@ -41,7 +29,7 @@ final class WitnessObserver<R> implements Observer {
     @Override
     public void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
         world.witness().stepped(host.id, raft, input, outputs);
-        observer.stepped(raft, input, payloads, outputs);
+        world.stepped(host, raft, input, payloads, outputs);
         world.witness().checked(world.oracle());
     }
 
