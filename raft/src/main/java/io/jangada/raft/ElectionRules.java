@@ -30,12 +30,12 @@ final class ElectionRules {
         state.heardFromLeader = false;
         state.timers.restartElection();
         if (!mayCampaign()) {
-            state.probes.hit("election-not-for-this-server");
+            state.probes.hit("election-timeout-while-ineligible");
             state.becomeFollower(null);
             return;
         }
         if (state.position < 0) {
-            state.probes.hit("campaign-of-one-without-a-vote");
+            state.probes.hit("campaign-by-non-voter");
         }
         Candidate candidate = new Candidate(true, false, state.quorum.serverCount());
         state.switchRole(candidate);
@@ -101,7 +101,7 @@ final class ElectionRules {
                 voteAvailable && isUpToDate(message.lastLogIndex(), message.lastLogTerm());
         boolean smallCluster = state.members.voters().size() <= 3;
         if (voteAvailable && !granted && smallCluster && state.role instanceof Follower) {
-            state.probes.hit("pre-vote-refused-to-one-behind");
+            state.probes.hit("pre-vote-refused-stale-log");
             state.timers.expireElectionEarly();
         }
         long term = granted ? message.term() : state.currentTerm();

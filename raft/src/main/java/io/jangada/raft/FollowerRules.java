@@ -81,7 +81,7 @@ final class FollowerRules {
                 state.send(from, new Message.AppendRejected(state.currentTerm(), 0, 0, 0));
                 return;
             }
-            state.probes.hit("snapshot-offered-in-vain");
+            state.probes.hit("snapshot-offer-not-needed");
             // The leader has every entry that is committed here.
             follower.matchIndex = Math.max(follower.matchIndex, state.commitIndex);
             sendAccepted(from, follower);
@@ -110,7 +110,7 @@ final class FollowerRules {
             return;
         }
         if (inLog && log.term(index) == snapshot.lastIncludedTerm()) {
-            state.probes.hit("snapshot-of-what-is-in-the-log");
+            state.probes.hit("snapshot-matches-log");
             state.commit(index);
         } else if (log.hasSuspectEntries()
                 && index < log.lastIndex()
@@ -118,7 +118,7 @@ final class FollowerRules {
             state.probes.hit("snapshot-before-suspect-entries");
             return;
         } else {
-            state.probes.hit("snapshot-takes-the-place-of-the-log");
+            state.probes.hit("snapshot-replaces-log");
             state.restore(snapshot);
         }
         follower.matchIndex = Math.max(follower.matchIndex, index);

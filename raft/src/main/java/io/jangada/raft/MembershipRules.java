@@ -112,7 +112,7 @@ final class MembershipRules {
      * campaign at once.
      */
     private void stepDown(Leader leader) {
-        state.probes.hit("leader-without-a-vote-steps-down");
+        state.probes.hit("non-voting-leader-steps-down");
         ServerId successor =
                 Collections.max(
                         state.members.voters(),

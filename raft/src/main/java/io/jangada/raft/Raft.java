@@ -199,7 +199,7 @@ public final class Raft {
      */
     private void onQuorumSilent() {
         if (state.role instanceof Leader) {
-            state.probes.hit("leader-steps-down-unheard");
+            state.probes.hit("leader-steps-down-without-quorum");
             state.becomeFollower(null);
         }
     }

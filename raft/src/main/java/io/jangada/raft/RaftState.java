@@ -242,7 +242,7 @@ final class RaftState {
         saveHardStateIfChanged();
         boolean truncates = log.write(entries);
         if (truncates) {
-            probes.hit("log-cut");
+            probes.hit("log-truncated");
         }
         emit(new Output.Append(log.lastWrite(), entries, truncates, noop));
         reconfigure();

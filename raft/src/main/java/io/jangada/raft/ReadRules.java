@@ -59,7 +59,7 @@ final class ReadRules {
         ServerId leader = follower.leader();
         if (leader != null) {
             for (long token : follower.reads.pollOverdueTokens(state.nextReadToken())) {
-                state.probes.hit("read-question-repeated");
+                state.probes.hit("read-index-request-repeated");
                 state.send(leader, new Message.ReadIndex(state.currentTerm(), token));
             }
         }
@@ -85,7 +85,7 @@ final class ReadRules {
             state.probes.hit("read-confirmed-by-requester");
             serve(requester, state.commitIndex);
         } else if (!enqueue(leader, requester)) {
-            state.probes.hit("read-question-dropped");
+            state.probes.hit("read-index-request-dropped");
         }
     }
 

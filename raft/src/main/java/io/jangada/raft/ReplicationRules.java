@@ -203,7 +203,7 @@ final class ReplicationRules {
         FollowerProgress peer = leader.peers[position];
         long prev = message.prevLogIndex();
         if (!peer.isCurrentRejection(prev) || prev < 1 || message.hintIndex() > prev) {
-            state.probes.hit("rejection-from-the-past");
+            state.probes.hit("stale-append-rejection");
             return;
         }
         if (message.hintIndex() < peer.matchIndex()) {

@@ -29,7 +29,7 @@ final class TransferRules {
             state.timers.restartElection();
             if (leader.peers[state.quorum.positionOf(target)].matchIndex()
                     < state.log.lastIndex()) {
-                state.probes.hit("transfer-to-one-behind");
+                state.probes.hit("transfer-to-lagging-follower");
             }
             sendTimeoutNowIfReady(leader, state.quorum.positionOf(target));
         }
@@ -65,7 +65,7 @@ final class TransferRules {
         PendingTransfer transfer = state.transfer;
         if (transfer != null) {
             state.transfer = null;
-            state.probes.hit(done ? "transfer-done" : "transfer-in-vain");
+            state.probes.hit(done ? "transfer-done" : "transfer-aborted");
             state.emit(new Output.TransferEnded(transfer.ticket(), done));
         }
     }

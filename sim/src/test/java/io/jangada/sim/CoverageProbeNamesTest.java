@@ -17,7 +17,7 @@ final class CoverageProbeNamesTest {
     private static final Pattern HIT = Pattern.compile("probes\\s*\\.hit\\([^;]*;");
     private static final Pattern PROBE_NAME = Pattern.compile("\"([^\"]+)\"");
 
-    private static final Pattern START = Pattern.compile("\"(start-[^\" ]+)\"");
+    private static final Pattern RECOVERY = Pattern.compile("\"(recovery-[^\" ]+)\"");
 
     @Test
     void listsEveryProbeInTheSources() throws IOException {
@@ -32,7 +32,7 @@ final class CoverageProbeNamesTest {
         assertThat(found).hasSizeGreaterThan(20);
         try (Stream<Path> files = Files.list(Path.of("src/main/java/io/jangada/sim/world"))) {
             for (Path file : files.toList()) {
-                START.matcher(Files.readString(file)).results().forEach(m -> found.add(m.group(1)));
+                RECOVERY.matcher(Files.readString(file)).results().forEach(m -> found.add(m.group(1)));
             }
         }
         assertThat(CoverageProbeNames.ALL).containsExactlyInAnyOrderElementsOf(found);

@@ -18,7 +18,7 @@ final class GrowingClusterSceneTest {
         World.Run run = world.run();
 
         assertThat(run.violation()).isNull();
-        assertThat(run.coverage().of("probe start-has-lost-a-snapshot")).isPositive();
+        assertThat(run.coverage().of("probe recovery-lost-snapshot")).isPositive();
         assertThat(run.coverage().of("member ended as removed")).isEqualTo(2);
         assertThat(run.coverage().of("member with an empty disk stopped")).isPositive();
         assertThat(run.coverage().of("healed")).isOne();

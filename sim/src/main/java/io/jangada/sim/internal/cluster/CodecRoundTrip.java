@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * Serialises the frames between members, in half of the seeds. It encodes and decodes each message
  * with the product's codec, followed by its payloads as in a real transport. The frame that arrives
- * shares no memory with the one sent, and must be equal to it (wire check W1).
+ * shares no memory with the one sent, and must be equal to it (wire check WC1).
  */
 final class CodecRoundTrip {
     private final boolean enabled;
@@ -42,10 +42,10 @@ final class CodecRoundTrip {
             if (received.equals(frame)) {
                 return received;
             }
-            oracle.report("W1", "%s was sent, but %s arrived".formatted(frame, received));
+            oracle.report("WC1", "%s was sent, but %s arrived".formatted(frame, received));
         } catch (Malformed malformed) {
             oracle.report(
-                    "W1",
+                    "WC1",
                     "%s was sent, but could not be decoded: %s"
                             .formatted(frame, malformed.getMessage()));
         }

@@ -11,19 +11,17 @@ import java.util.List;
 final class RecoveryProbes {
     private static final List<WarningProbe> PROBES =
             List.of(
-                    new WarningProbe("torn tail", "start-cuts-a-torn-tail"),
-                    new WarningProbe("torn write in the last batch", "start-cuts-a-torn-batch"),
-                    new WarningProbe("kept as suspect", "start-keeps-a-suspect-entry"),
-                    new WarningProbe("its index and term are lost", "start-has-lost-a-place"),
-                    new WarningProbe("its identifier is missing", "start-misses-an-identifier"),
-                    new WarningProbe("one copy is corrupt", "start-mends-a-copy"),
-                    new WarningProbe("set aside and not used", "start-leaves-a-damaged-snapshot"),
+                    new WarningProbe("torn tail", "recovery-torn-tail"),
+                    new WarningProbe("torn write in the last batch", "recovery-torn-batch"),
+                    new WarningProbe("kept as suspect", "recovery-suspect-entry"),
+                    new WarningProbe("its index and term are lost", "recovery-lost-index-and-term"),
+                    new WarningProbe("its identifier is missing", "recovery-missing-identifier"),
+                    new WarningProbe("one copy is corrupt", "recovery-corrupt-copy"),
+                    new WarningProbe("set aside and not used", "recovery-corrupt-snapshot"),
                     new WarningProbe(
-                            "a snapshot from another member is awaited",
-                            "start-has-lost-a-snapshot"),
-                    new WarningProbe("bytes that are not a record", "start-finds-strange-bytes"),
-                    new WarningProbe(
-                            "an identifier is corrupt", "start-finds-a-damaged-identifier"));
+                            "a snapshot from another member is awaited", "recovery-lost-snapshot"),
+                    new WarningProbe("bytes that are not a record", "recovery-unrecognised-bytes"),
+                    new WarningProbe("an identifier is corrupt", "recovery-corrupt-identifier"));
 
     private RecoveryProbes() {}
 

@@ -55,7 +55,7 @@ final class CodecRoundTripTest {
         Payload shorter = new Payload(Payload.Kind.COMMAND, Bytes.utf8("hell"));
         roundTrip(true).transmit(new Frame(1, APPEND, List.of(Payload.NO_OP, shorter)));
         assertThat(String.valueOf(oracle.violation()))
-                .contains("W1")
+                .contains("WC1")
                 .contains("its payloads end too early");
     }
 
@@ -63,6 +63,6 @@ final class CodecRoundTripTest {
     void detectsSwappedPayloads() {
         Frame frame = new Frame(1, APPEND, List.of(PAYLOADS.get(1), PAYLOADS.get(0)));
         roundTrip(true).transmit(frame);
-        assertThat(String.valueOf(oracle.violation())).contains("W1").contains("was sent, but");
+        assertThat(String.valueOf(oracle.violation())).contains("WC1").contains("was sent, but");
     }
 }
