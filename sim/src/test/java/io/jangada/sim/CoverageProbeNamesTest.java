@@ -32,7 +32,9 @@ final class CoverageProbeNamesTest {
         assertThat(found).hasSizeGreaterThan(20);
         try (Stream<Path> files = Files.list(Path.of("src/main/java/io/jangada/sim/world"))) {
             for (Path file : files.toList()) {
-                RECOVERY.matcher(Files.readString(file)).results().forEach(m -> found.add(m.group(1)));
+                RECOVERY.matcher(Files.readString(file))
+                        .results()
+                        .forEach(m -> found.add(m.group(1)));
             }
         }
         assertThat(CoverageProbeNames.ALL).containsExactlyInAnyOrderElementsOf(found);

@@ -1,7 +1,7 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.playground.timeline.Event.Tone;
-import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.ServerNames;
+import io.jangada.playground.timeline.TimelineEvent.Tone;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -138,8 +138,8 @@ final class ActionHandler {
                     "The %s from %s to %s is dropped."
                             .formatted(
                                     dropped.message().getClass().getSimpleName(),
-                                    Names.of(dropped.from()),
-                                    Names.of(dropped.to())));
+                                    ServerNames.of(dropped.from()),
+                                    ServerNames.of(dropped.to())));
         }
     }
 
@@ -151,7 +151,12 @@ final class ActionHandler {
             return;
         }
         side.forEach(one -> others.forEach(other -> environment.network.setCut(one, other, true)));
-        announce("The network separates " + Names.list(side) + " from " + Names.list(others) + ".");
+        announce(
+                "The network separates "
+                        + ServerNames.list(side)
+                        + " from "
+                        + ServerNames.list(others)
+                        + ".");
     }
 
     private void reconnect(SortedSet<ServerId> some) {
@@ -160,7 +165,7 @@ final class ActionHandler {
         announce(
                 some.size() == servers.size()
                         ? "The network heals."
-                        : "The network reconnects " + Names.list(some) + ".");
+                        : "The network reconnects " + ServerNames.list(some) + ".");
     }
 
     private void addNewServer(ServerProcess leader) {
@@ -181,9 +186,9 @@ final class ActionHandler {
     private void addLearner(ServerProcess leader, ServerId id) {
         Members members = leader.raft().members();
         if (members.all().contains(id)) {
-            warn(Names.of(id) + " is a member already.");
+            warn(ServerNames.of(id) + " is a member already.");
         } else {
-            announce(name(leader) + " is asked to add " + Names.of(id) + " as a learner.");
+            announce(name(leader) + " is asked to add " + ServerNames.of(id) + " as a learner.");
             leader.changeMembers(members.withLearner(id));
         }
     }
@@ -217,7 +222,7 @@ final class ActionHandler {
             return;
         }
         learners.removeAll(voters);
-        announce(name(leader) + " is asked to make " + Names.list(voters) + " the voters.");
+        announce(name(leader) + " is asked to make " + ServerNames.list(voters) + " the voters.");
         leader.changeMembers(
                 new Members(voters, new TreeSet<>(), learners, new TreeSet<>(), Bytes.EMPTY));
     }
@@ -264,7 +269,7 @@ final class ActionHandler {
     }
 
     private static String name(ServerProcess process) {
-        return Names.of(process.raft().status().self());
+        return ServerNames.of(process.raft().status().self());
     }
 
     private void announce(String text) {

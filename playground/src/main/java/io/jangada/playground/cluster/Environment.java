@@ -1,8 +1,8 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.playground.timeline.Event;
 import io.jangada.playground.timeline.Narrator;
 import io.jangada.playground.timeline.TimelineBuilder;
+import io.jangada.playground.timeline.TimelineEvent;
 import io.jangada.raft.Settings;
 import io.jangada.sim.check.InvariantOracle;
 
@@ -33,8 +33,8 @@ final class Environment {
         this.narrator = new Narrator(timeline, false);
     }
 
-    void log(Event.Tone tone, String text) {
+    void log(TimelineEvent.Tone tone, String text) {
         changed = true;
-        timeline.add(new Event(nowMicros, tone, text));
+        timeline.add(new TimelineEvent(nowMicros, tone, text));
     }
 }

@@ -1,6 +1,6 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.playground.timeline.Event.Tone;
+import io.jangada.playground.timeline.TimelineEvent.Tone;
 
 import java.util.Map;
 import java.util.Set;

@@ -7,10 +7,10 @@ import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
-import io.jangada.playground.timeline.Event.Tone;
 import io.jangada.playground.timeline.LogView;
-import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
+import io.jangada.playground.timeline.TimelineEvent.Tone;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
@@ -44,7 +44,7 @@ final class ServerProcess {
     private final Register register;
     private final Protocol protocol;
 
-    private @Nullable SnapshotDownload download;
+    private @Nullable SimulatedDownload download;
     private long lastTickAt = -1;
     private long lastTicket;
     private boolean failingOver;
@@ -56,7 +56,7 @@ final class ServerProcess {
             Timeouts timeouts,
             long firstReadToken) {
         this.id = id;
-        this.name = Names.of(id);
+        this.name = ServerNames.of(id);
         this.disk = disk;
         this.environment = environment;
         this.register = new Register(name, environment);
@@ -227,7 +227,7 @@ final class ServerProcess {
     private void sendChunk(ServerId to, Message.FetchSnapshot request) {
         long index = request.lastIncludedIndex();
         boolean available = raft.status().snapshotIndex() == index;
-        Sizes sizes = available ? Sizes.of(SnapshotDownload.CHUNK_BYTES) : Sizes.NONE;
+        Sizes sizes = available ? Sizes.of(SimulatedDownload.CHUNK_BYTES) : Sizes.NONE;
         send(
                 to,
                 new Message.SnapshotChunk(
@@ -240,11 +240,11 @@ final class ServerProcess {
     }
 
     private void onSnapshotOffer(ServerId source, Snapshot snapshot) {
-        SnapshotDownload current = download;
+        SimulatedDownload current = download;
         if (current == null || !current.snapshot().equals(snapshot)) {
             environment.log(
                     Tone.INFO,
-                    name + " starts to download the snapshot of " + Names.of(source) + ".");
+                    name + " starts to download the snapshot of " + ServerNames.of(source) + ".");
             requestChunk(source, snapshot, 0);
         } else if (current.isOverdue(environment.nowMicros)) {
             requestChunk(source, snapshot, current.chunks());
@@ -252,12 +252,12 @@ final class ServerProcess {
     }
 
     private void requestChunk(ServerId source, Snapshot snapshot, int chunks) {
-        download = new SnapshotDownload(source, snapshot, chunks, environment.nowMicros);
+        download = new SimulatedDownload(source, snapshot, chunks, environment.nowMicros);
         send(source, download.request(raft.durableTerm()), List.of());
     }
 
     private void onChunk(Message.SnapshotChunk chunk, List<LogEntry> content) {
-        SnapshotDownload current = download;
+        SimulatedDownload current = download;
         if (current == null || !current.awaits(chunk)) {
             return;
         }
@@ -265,7 +265,7 @@ final class ServerProcess {
         if (chunk.sizes().count() == 0) {
             return;
         }
-        if (current.chunks() + 1 < SnapshotDownload.CHUNKS) {
+        if (current.chunks() + 1 < SimulatedDownload.CHUNKS) {
             requestChunk(current.source(), current.snapshot(), current.chunks() + 1);
         } else {
             step(new Input.SnapshotReceived(current.snapshot()), content);
@@ -382,7 +382,7 @@ final class ServerProcess {
         String progress =
                 download == null
                         ? ""
-                        : download.chunks() + " of " + SnapshotDownload.CHUNKS + " chunks";
+                        : download.chunks() + " of " + SimulatedDownload.CHUNKS + " chunks";
         return ServerView.of(
                 raft,
                 electionAt(),

@@ -3,7 +3,7 @@ package io.jangada.playground.cluster;
 import static io.jangada.playground.cluster.ClusterSettings.SERVERS_MAX;
 
 import io.jangada.playground.timeline.MessageView;
-import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -131,7 +131,10 @@ final class SimulatedNetwork {
         for (int one = 1; one <= SERVERS_MAX; one++) {
             for (int other = one + 1; other <= SERVERS_MAX; other++) {
                 if (cut[one][other]) {
-                    links.add(List.of(Names.of(new ServerId(one)), Names.of(new ServerId(other))));
+                    links.add(
+                            List.of(
+                                    ServerNames.of(new ServerId(one)),
+                                    ServerNames.of(new ServerId(other))));
                 }
             }
         }

@@ -1,11 +1,11 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.playground.timeline.Event.Tone;
 import io.jangada.playground.timeline.LogView;
-import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
 import io.jangada.playground.timeline.ServerView.Condition;
 import io.jangada.playground.timeline.ServerView.DriverState;
+import io.jangada.playground.timeline.TimelineEvent.Tone;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -44,7 +44,7 @@ final class SimulatedServer {
     }
 
     String name() {
-        return Names.of(id);
+        return ServerNames.of(id);
     }
 
     SimulatedDisk disk() {
@@ -101,7 +101,7 @@ final class SimulatedServer {
         if (last > synced) {
             environment.log(
                     Tone.WARNING,
-                    name() + " loses its unsynced " + Names.entries(synced + 1, last) + ".");
+                    name() + " loses its unsynced " + ServerNames.entries(synced + 1, last) + ".");
         }
     }
 

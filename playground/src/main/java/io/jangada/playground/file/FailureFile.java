@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.sim.script.FailureTrace;
 
@@ -84,7 +84,7 @@ record FailureFile(FailureTrace trace, Summary summary) implements StepFile {
     }
 
     @Override
-    public Timeline window(long from) {
+    public PlaybackTimeline window(long from) {
         TimelineBuilder timeline = new TimelineBuilder(from, from + WINDOW);
         new FailureReplay(trace, timeline).run();
         return timeline.build();

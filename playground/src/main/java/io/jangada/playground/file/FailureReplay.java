@@ -2,14 +2,14 @@ package io.jangada.playground.file;
 
 import static io.jangada.playground.file.StepFile.STEP;
 
-import io.jangada.playground.timeline.Event;
-import io.jangada.playground.timeline.Frame;
 import io.jangada.playground.timeline.LogView;
 import io.jangada.playground.timeline.MessageView;
-import io.jangada.playground.timeline.Names;
 import io.jangada.playground.timeline.Narrator;
+import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
 import io.jangada.playground.timeline.TimelineBuilder;
+import io.jangada.playground.timeline.TimelineEvent;
+import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Input;
@@ -119,10 +119,11 @@ final class FailureReplay {
                 };
         if (step.kind() != Kind.INPUT) {
             timeline.add(
-                    new Event(
+                    new TimelineEvent(
                             at,
-                            Event.Tone.ACTION,
-                            Names.of(id) + (step.kind() == Kind.START ? " starts." : " stops.")));
+                            TimelineEvent.Tone.ACTION,
+                            ServerNames.of(id)
+                                    + (step.kind() == Kind.START ? " starts." : " stops.")));
         }
         List<String> outputs = new ArrayList<>(List.copyOf(step.outputs()));
         for (FailureTrace.Sent sent : step.sent()) {
@@ -139,14 +140,14 @@ final class FailureReplay {
         }
         if (timeline.contains(at)) {
             timeline.add(
-                    new Frame(
+                    new TimelineFrame(
                             at,
                             step.nanos() / 1_000,
                             List.copyOf(servers.values()),
                             List.of(),
                             List.copyOf(step.comparisons()),
                             last ? trace.violation() : null,
-                            new Frame.Step(Names.of(id), text, outputs)));
+                            new TimelineFrame.Step(ServerNames.of(id), text, outputs)));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.jangada.playground.file;
 
-import io.jangada.playground.timeline.Names;
+import io.jangada.playground.timeline.ServerNames;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -11,7 +11,7 @@ final class InputText {
     private InputText() {}
 
     static String sent(ServerId to, Message message) {
-        return "to " + Names.of(to) + ": " + RaftTraceFormatter.format(message);
+        return "to " + ServerNames.of(to) + ": " + RaftTraceFormatter.format(message);
     }
 
     static String of(Input input) {
@@ -22,7 +22,7 @@ final class InputText {
             case Input.HeartbeatDue _ -> "A heartbeat interval has passed";
             case Input.QuorumSilent _ -> "No majority has responded for an election timeout";
             case Input.Receive(var from, var message) ->
-                    "From " + Names.of(from) + ": " + RaftTraceFormatter.format(message);
+                    "From " + ServerNames.of(from) + ": " + RaftTraceFormatter.format(message);
             case Input.Propose(_, var sizes) ->
                     sizes.count() == 1
                             ? "A command is proposed"
@@ -37,9 +37,9 @@ final class InputText {
             case Input.SnapshotReceived(var snapshot) ->
                     "A snapshot up to entry " + snapshot.lastIncludedIndex() + " is downloaded";
             case Input.Transfer(_, var to) ->
-                    "A leadership transfer to " + Names.of(to) + " is requested";
+                    "A leadership transfer to " + ServerNames.of(to) + " is requested";
             case Input.ChangeMembers _ -> "A membership change is requested";
-            case Input.Lost(var peer) -> "Messages to " + Names.of(peer) + " may be lost";
+            case Input.Lost(var peer) -> "Messages to " + ServerNames.of(peer) + " may be lost";
         };
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.playground.file;
 
 import io.jangada.node.Recording;
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.raft.Bytes;
 
@@ -55,7 +55,7 @@ record RecordingFile(Recording.Found recording, Summary summary) implements Step
     }
 
     @Override
-    public Timeline window(long from) {
+    public PlaybackTimeline window(long from) {
         TimelineBuilder timeline = new TimelineBuilder(from, from + WINDOW);
         RecordingReplay.run(recording, timeline);
         return timeline.build();

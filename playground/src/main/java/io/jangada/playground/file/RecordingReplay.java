@@ -4,13 +4,13 @@ import static io.jangada.playground.file.StepFile.STEP;
 
 import io.jangada.node.Recording;
 import io.jangada.node.Replay;
-import io.jangada.playground.timeline.Frame;
 import io.jangada.playground.timeline.LogView;
 import io.jangada.playground.timeline.MessageView;
-import io.jangada.playground.timeline.Names;
 import io.jangada.playground.timeline.Narrator;
+import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
 import io.jangada.playground.timeline.TimelineBuilder;
+import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
@@ -147,13 +147,13 @@ final class RecordingReplay implements Replay.Listener {
             Raft raft, String input, List<Output> outputs, @Nullable Violation violation) {
         long at = steps++ * STEP;
         if (timeline.contains(at)) {
-            Frame.Step step =
-                    new Frame.Step(
-                            Names.of(raft.status().self()),
+            TimelineFrame.Step step =
+                    new TimelineFrame.Step(
+                            ServerNames.of(raft.status().self()),
                             input,
                             outputs.stream().map(RecordingReplay::text).toList());
             timeline.add(
-                    new Frame(
+                    new TimelineFrame(
                             at, clockMicros(), views(raft), List.of(), List.of(), violation, step));
         }
     }

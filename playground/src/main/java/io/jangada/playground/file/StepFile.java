@@ -1,6 +1,6 @@
 package io.jangada.playground.file;
 
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.PlaybackTimeline;
 
 import java.util.List;
 
@@ -29,5 +29,5 @@ public interface StepFile {
     Summary summary();
 
     /** Returns the window that begins at {@code from}, which must be the position of a step. */
-    Timeline window(long from);
+    PlaybackTimeline window(long from);
 }

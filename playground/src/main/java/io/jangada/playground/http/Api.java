@@ -5,15 +5,15 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
 import io.jangada.playground.cluster.ClusterSettings;
+import io.jangada.playground.cluster.SimulatedCluster;
 import io.jangada.playground.file.StepFile;
 import io.jangada.playground.file.StepFiles;
 import io.jangada.playground.file.UnusableFileException;
+import io.jangada.playground.scene.GuidedScene;
 import io.jangada.playground.scene.Run;
-import io.jangada.playground.scene.Scene;
 import io.jangada.playground.scene.Scenes;
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.PlaybackTimeline;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ final class Api {
     /** The most files from the page that stay open. */
     private static final int UPLOADS_MAX = 2;
 
-    record SceneSummary(String id, String title, List<Scene.Step> steps) {}
+    record SceneSummary(String id, String title, List<GuidedScene.Step> steps) {}
 
     record OpenFile(String id, StepFile.Summary summary, long step, long window) {
         static OpenFile of(String id, StepFile file) {
@@ -62,7 +62,7 @@ final class Api {
     Session session() {
         return new Session(
                 Run.VERSION,
-                Cluster.ELECTION_TIMEOUT_MAX_MICROS,
+                SimulatedCluster.ELECTION_TIMEOUT_MAX_MICROS,
                 new Limits(
                         Run.LENGTH_MICROS,
                         Run.WINDOW_MICROS,
@@ -75,7 +75,7 @@ final class Api {
                 argument == null ? null : OpenFile.of(argumentId, argument));
     }
 
-    Timeline runWindow(JsonObject request) {
+    PlaybackTimeline runWindow(JsonObject request) {
         if (number(request, "version") != Run.VERSION) {
             throw new IllegalArgumentException(
                     "it is of version %d and would give a different run in this playground, which has version %d"
@@ -123,7 +123,7 @@ final class Api {
         return OpenFile.of(id, file);
     }
 
-    Timeline fileWindow(JsonObject request) throws RefusedRequest {
+    PlaybackTimeline fileWindow(JsonObject request) throws RefusedRequest {
         String id = text(request, "id");
         StepFile file;
         synchronized (uploads) {

@@ -1,9 +1,9 @@
 package io.jangada.playground.scene;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
 import io.jangada.playground.cluster.ClusterSettings;
 import io.jangada.playground.cluster.Envelope;
+import io.jangada.playground.cluster.SimulatedCluster;
 import io.jangada.playground.timeline.ServerView;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.raft.Standing;
@@ -29,21 +29,22 @@ final class Director {
     private static final long LENGTH_MAX_MICROS = 5_000_000;
 
     private final ClusterSettings settings;
-    private final Cluster.Preset preset;
-    private final Cluster cluster;
+    private final SimulatedCluster.Preset preset;
+    private final SimulatedCluster cluster;
     private final List<Action> actions = new ArrayList<>();
-    private final List<Scene.Step> steps = new ArrayList<>();
+    private final List<GuidedScene.Step> steps = new ArrayList<>();
     private Predicate<Envelope> dropped = _ -> false;
 
-    Director(Cluster.Preset preset) {
+    Director(SimulatedCluster.Preset preset) {
         this.settings = new ClusterSettings(1, preset.timeoutsMillis().size(), 8, 0);
         this.preset = preset;
-        this.cluster = new Cluster(settings, preset, new TimelineBuilder(0, 0));
+        this.cluster = new SimulatedCluster(settings, preset, new TimelineBuilder(0, 0));
     }
 
     /** Returns a director of five empty servers, at the moment when S1 leads and all is quiet. */
     static Director withLeader() {
-        Director director = new Director(new Cluster.Preset(64, firstIsEarly(5), List.of()));
+        Director director =
+                new Director(new SimulatedCluster.Preset(64, firstIsEarly(5), List.of()));
         director.awaitCommit(1, 1, 2, 3, 4, 5);
         director.fixTimeout(1, LATE);
         return director;
@@ -99,13 +100,14 @@ final class Director {
      * Narrates the current state. The script continues a moment later, so the step shows just that.
      */
     void narrate(String title, String text) {
-        steps.add(new Scene.Step(cluster.now(), title, text));
+        steps.add(new GuidedScene.Step(cluster.now(), title, text));
         pass(1);
     }
 
-    Scene finish(String id, String title) {
+    GuidedScene finish(String id, String title) {
         act(Action.Type.END_SCRIPT, 0);
-        return new Scene(id, title, settings, preset, List.copyOf(actions), List.copyOf(steps));
+        return new GuidedScene(
+                id, title, settings, preset, List.copyOf(actions), List.copyOf(steps));
     }
 
     private void advance(long limit) {

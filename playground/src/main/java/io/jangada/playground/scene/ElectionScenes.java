@@ -4,7 +4,7 @@ import static io.jangada.playground.scene.Director.EARLY;
 import static io.jangada.playground.scene.Director.LATE;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
+import io.jangada.playground.cluster.SimulatedCluster;
 import io.jangada.raft.Message;
 import io.jangada.raft.Standing;
 
@@ -14,10 +14,11 @@ import java.util.List;
 final class ElectionScenes {
     private ElectionScenes() {}
 
-    static Scene splitVote() {
+    static GuidedScene splitVote() {
         Director d =
                 new Director(
-                        new Cluster.Preset(64, List.of(LATE, EARLY, LATE, LATE, EARLY), List.of()));
+                        new SimulatedCluster.Preset(
+                                64, List.of(LATE, EARLY, LATE, LATE, EARLY), List.of()));
         d.act(Action.Type.STOP, 1);
         d.pass(110);
         d.narrate(
@@ -60,7 +61,7 @@ final class ElectionScenes {
         return d.finish("split-vote", "A split vote");
     }
 
-    static Scene noOp() {
+    static GuidedScene noOp() {
         Director d = Director.withLeader();
         d.fixTimeout(2, EARLY);
         d.dropMatching(m -> m.from().value() == 1 && leaderCommit(m.message()) >= 2);
@@ -107,7 +108,7 @@ final class ElectionScenes {
         };
     }
 
-    static Scene preVote() {
+    static GuidedScene preVote() {
         Director d = Director.withLeader();
         d.act(Action.Type.PARTITION, 0b01000);
         d.narrate(

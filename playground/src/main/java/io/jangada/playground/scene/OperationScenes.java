@@ -6,7 +6,7 @@ import io.jangada.playground.cluster.Action;
 final class OperationScenes {
     private OperationScenes() {}
 
-    static Scene addServer() {
+    static GuidedScene addServer() {
         Director d = Director.withLeader();
         d.act(Action.Type.WRITE, 1);
         d.act(Action.Type.WRITE, 1);
@@ -49,7 +49,7 @@ final class OperationScenes {
         return d.finish("add-server", "Adding a server");
     }
 
-    static Scene powerLoss() {
+    static GuidedScene powerLoss() {
         Director d = Director.withLeader();
         d.act(Action.Type.TOGGLE_SLOW_DISK, 4);
         d.act(Action.Type.TOGGLE_SLOW_DISK, 5);
@@ -77,7 +77,7 @@ final class OperationScenes {
         return d.finish("power-loss", "Power loss and unsynced entries");
     }
 
-    static Scene snapshot() {
+    static GuidedScene snapshot() {
         Director d = Director.withLeader();
         d.act(Action.Type.STOP, 5);
         for (int i = 0; i < 4; i++) {

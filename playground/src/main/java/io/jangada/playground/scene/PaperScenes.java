@@ -4,8 +4,8 @@ import static io.jangada.playground.scene.Director.EARLY;
 import static io.jangada.playground.scene.Director.LATE;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
 import io.jangada.playground.cluster.Envelope;
+import io.jangada.playground.cluster.SimulatedCluster;
 import io.jangada.raft.Message;
 import io.jangada.raft.Standing;
 
@@ -25,8 +25,9 @@ final class PaperScenes {
 
     private PaperScenes() {}
 
-    static Scene figure7() {
-        Director d = new Director(new Cluster.Preset(64, Director.firstIsEarly(7), FIGURE_7));
+    static GuidedScene figure7() {
+        Director d =
+                new Director(new SimulatedCluster.Preset(64, Director.firstIsEarly(7), FIGURE_7));
         d.pass(130);
         d.narrate(
                 "Seven logs after many crashes",
@@ -61,7 +62,7 @@ final class PaperScenes {
         return d.finish("figure-7", "Figure 7: repairing logs");
     }
 
-    static Scene figure8() {
+    static GuidedScene figure8() {
         Director d = upToOldEntryOnMajority();
         d.fixTimeout(5, EARLY);
         d.dropMatching(m -> isAppend(m) && (m.to().value() >= 4 || carries(m, 3)));
@@ -83,7 +84,7 @@ final class PaperScenes {
         return d.finish("figure-8", "Figure 8: a majority is not enough");
     }
 
-    static Scene figure8Committed() {
+    static GuidedScene figure8Committed() {
         Director d = upToOldEntryOnMajority();
         d.dropMatching(m -> isAppend(m) && m.to().value() >= 4);
         d.awaitCommit(3, 1);
@@ -115,7 +116,8 @@ final class PaperScenes {
     private static Director upToOldEntryOnMajority() {
         Director d =
                 new Director(
-                        new Cluster.Preset(1, List.of(LATE, EARLY, LATE, LATE, LATE), List.of()));
+                        new SimulatedCluster.Preset(
+                                1, List.of(LATE, EARLY, LATE, LATE, LATE), List.of()));
         d.awaitCommit(1, 1, 2, 3, 4, 5);
         d.fixTimeout(2, LATE);
         d.fixTimeout(5, EARLY);

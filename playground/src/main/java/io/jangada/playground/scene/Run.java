@@ -1,9 +1,9 @@
 package io.jangada.playground.scene;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
 import io.jangada.playground.cluster.ClusterSettings;
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.cluster.SimulatedCluster;
+import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.TimelineBuilder;
 
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import java.util.List;
  * @param scene a guided scene, whose settings then replace {@code settings}; or null
  * @param actions the user's actions in order of time. The first one ends the scene's script.
  */
-public record Run(@Nullable Scene scene, ClusterSettings settings, List<Action> actions) {
+public record Run(@Nullable GuidedScene scene, ClusterSettings settings, List<Action> actions) {
     /** Rises whenever an existing link would start to give a different run. */
     public static final int VERSION = 2;
 
@@ -55,17 +55,17 @@ public record Run(@Nullable Scene scene, ClusterSettings settings, List<Action> 
     }
 
     /** Simulates the run from its start, and returns the window that begins at {@code from}. */
-    public Timeline window(long from) {
+    public PlaybackTimeline window(long from) {
         if (from < 0 || from >= LENGTH_MICROS) {
             throw new IllegalArgumentException(
                     "a run lasts %d µs, so it has no position %d".formatted(LENGTH_MICROS, from));
         }
         long until = from + WINDOW_MICROS;
         TimelineBuilder timeline = new TimelineBuilder(from, until);
-        Cluster cluster =
+        SimulatedCluster cluster =
                 scene == null
-                        ? new Cluster(settings, Cluster.Preset.NONE, timeline)
-                        : new Cluster(scene.settings(), scene.preset(), timeline);
+                        ? new SimulatedCluster(settings, SimulatedCluster.Preset.NONE, timeline)
+                        : new SimulatedCluster(scene.settings(), scene.preset(), timeline);
         List<Action> all = allActions();
         all.stream().filter(action -> action.at() < from).forEach(cluster::apply);
         cluster.advanceTo(from);

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The guided scenes, in the order of the menu. */
 public final class Scenes {
-    private static final List<Scene> ALL =
+    private static final List<GuidedScene> ALL =
             List.of(
                     ElectionScenes.splitVote(),
                     PaperScenes.figure7(),
@@ -19,7 +19,7 @@ public final class Scenes {
     private Scenes() {}
 
     /** Returns every scene. */
-    public static List<Scene> all() {
+    public static List<GuidedScene> all() {
         return ALL;
     }
 
@@ -28,7 +28,7 @@ public final class Scenes {
      *
      * @throws IllegalArgumentException if there is none
      */
-    public static Scene byId(String id) {
+    public static GuidedScene byId(String id) {
         return ALL.stream()
                 .filter(scene -> scene.id().equals(id))
                 .findFirst()

@@ -132,7 +132,7 @@ public record MessageContent(
             case Message.InstallSnapshot m ->
                     draft.with("lastIncludedIndex", m.snapshot().lastIncludedIndex())
                             .with("lastIncludedTerm", m.snapshot().lastIncludedTerm())
-                            .with("members", Names.configuration(m.snapshot().members()))
+                            .with("members", ServerNames.configuration(m.snapshot().members()))
                             .request(
                                     Topic.SNAPSHOT,
                                     "The leader has compacted entries that the follower needs, and"
@@ -170,7 +170,7 @@ public record MessageContent(
                                     "The follower may respond to the read once it has applied"
                                             + " readIndex.");
             case Message.ChangeMembers m ->
-                    draft.with("next", Names.configuration(m.next()))
+                    draft.with("next", ServerNames.configuration(m.next()))
                             .request(
                                     Topic.CLIENT,
                                     "A follower passes a membership change on to the leader.");
@@ -194,7 +194,7 @@ public record MessageContent(
                         .collect(
                                 Collectors.joining(
                                         " ", "", entries.count() > TERMS_MAX ? " …" : ""));
-        return Names.entries(entries.first(), entries.last())
+        return ServerNames.entries(entries.first(), entries.last())
                 + (entries.count() == 1 ? ", term " : ", terms ")
                 + terms;
     }

@@ -31,8 +31,8 @@ public record MessageView(
             @Nullable Long lostAt) {
         return new MessageView(
                 id,
-                Names.of(from),
-                Names.of(to),
+                ServerNames.of(from),
+                ServerNames.of(to),
                 sentAt,
                 arrivesAt,
                 lostAt,

@@ -1,6 +1,6 @@
 package io.jangada.playground.timeline;
 
-import io.jangada.playground.timeline.Event.Tone;
+import io.jangada.playground.timeline.TimelineEvent.Tone;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
@@ -49,12 +49,12 @@ public final class Narrator {
             return;
         }
         at = position;
-        subject = Names.of(now.status.self());
+        subject = ServerNames.of(now.status.self());
         reportRole(before.status, now.status);
         reportVote(before, now);
         reportLog(before, now.status, raft);
         if (!now.members.equals(before.members) && isDetailed(now.status)) {
-            say(Tone.INFO, "now uses " + Names.configuration(now.members));
+            say(Tone.INFO, "now uses " + ServerNames.configuration(now.members));
         }
     }
 
@@ -101,7 +101,7 @@ public final class Narrator {
     private void reportLeader(Status before, Status now) {
         ServerId leader = now.leader();
         if (verbose && leader != null && !leader.equals(before.leader())) {
-            say(Tone.INFO, "follows " + Names.of(leader) + " in term " + now.currentTerm());
+            say(Tone.INFO, "follows " + ServerNames.of(leader) + " in term " + now.currentTerm());
         }
     }
 
@@ -111,7 +111,7 @@ public final class Narrator {
         if (vote != null
                 && !vote.equals(now.status.self())
                 && (!vote.equals(before.votedFor) || term != before.status.currentTerm())) {
-            say(Tone.INFO, "votes for " + Names.of(vote) + " in term " + term);
+            say(Tone.INFO, "votes for " + ServerNames.of(vote) + " in term " + term);
         }
     }
 
@@ -137,16 +137,16 @@ public final class Narrator {
             say(
                     Tone.INFO,
                     (elected ? "appends a no-op as " : "appends ")
-                            + Names.entries(oldLast + 1, now.lastLogIndex()));
+                            + ServerNames.entries(oldLast + 1, now.lastLogIndex()));
         }
         if (now.commitIndex() > before.commitIndex() && isDetailed(now)) {
             say(
                     Tone.SUCCESS,
-                    "commits " + Names.entries(before.commitIndex() + 1, now.commitIndex()));
+                    "commits " + ServerNames.entries(before.commitIndex() + 1, now.commitIndex()));
         }
     }
 
     private void say(Tone tone, String predicate) {
-        timeline.add(new Event(at, tone, subject + " " + predicate + "."));
+        timeline.add(new TimelineEvent(at, tone, subject + " " + predicate + "."));
     }
 }

@@ -48,9 +48,9 @@ public record ServerView(
     public record Configuration(List<String> voters, List<String> outgoing, List<String> learners) {
         static Configuration of(Members members) {
             return new Configuration(
-                    Names.of(members.voters()),
-                    Names.of(members.outgoing()),
-                    Names.of(members.learners()));
+                    ServerNames.of(members.voters()),
+                    ServerNames.of(members.outgoing()),
+                    ServerNames.of(members.learners()));
         }
     }
 
@@ -72,20 +72,22 @@ public record ServerView(
         Status status = raft.status();
         return new ServerView(
                 status.self().toString(),
-                Names.of(status.self()),
+                ServerNames.of(status.self()),
                 Condition.RUNNING,
                 status.role(),
                 status.currentTerm(),
                 nameOrNull(raft.votedFor()),
                 nameOrNull(status.leader()),
-                Names.of(raft.grantedVotes()),
+                ServerNames.of(raft.grantedVotes()),
                 electionAtMicros,
                 Configuration.of(raft.members()),
                 log,
                 raft.peers().stream()
                         .map(peer ->
                                 new Progress(
-                                        Names.of(peer.peer()), peer.nextIndex(), peer.matchIndex()))
+                                        ServerNames.of(peer.peer()),
+                                        peer.nextIndex(),
+                                        peer.matchIndex()))
                         .toList(),
                 driver);
     }
@@ -101,7 +103,7 @@ public record ServerView(
             @Nullable DriverState driver) {
         return new ServerView(
                 id.toString(),
-                Names.of(id),
+                ServerNames.of(id),
                 condition,
                 null,
                 term,
@@ -120,7 +122,7 @@ public record ServerView(
             ServerId id, @Nullable Standing role, long term, Members members, LogView log) {
         return new ServerView(
                 id.toString(),
-                Names.of(id),
+                ServerNames.of(id),
                 Condition.REMOTE,
                 role,
                 term,
@@ -135,6 +137,6 @@ public record ServerView(
     }
 
     private static @Nullable String nameOrNull(@Nullable ServerId id) {
-        return id == null ? null : Names.of(id);
+        return id == null ? null : ServerNames.of(id);
     }
 }

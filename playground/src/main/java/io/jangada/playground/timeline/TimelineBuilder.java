@@ -16,10 +16,10 @@ public final class TimelineBuilder {
 
     private final long from;
     private final long until;
-    private final List<Frame> frames = new ArrayList<>();
+    private final List<TimelineFrame> frames = new ArrayList<>();
     private final Map<String, ServerView> shown = new TreeMap<>();
     private final List<MessageView> messages = new ArrayList<>();
-    private final ArrayDeque<Event> events = new ArrayDeque<>();
+    private final ArrayDeque<TimelineEvent> events = new ArrayDeque<>();
     private final ArrayDeque<Long> elections = new ArrayDeque<>();
 
     /**
@@ -41,7 +41,7 @@ public final class TimelineBuilder {
     }
 
     /** Adds a frame that has every server. */
-    public void add(Frame frame) {
+    public void add(TimelineFrame frame) {
         List<ServerView> changed = new ArrayList<>();
         for (ServerView server : frame.servers()) {
             if (!server.equals(shown.put(server.name(), server))) {
@@ -57,7 +57,7 @@ public final class TimelineBuilder {
     }
 
     /** Adds an event, unless it comes after the window. */
-    public void add(Event event) {
+    public void add(TimelineEvent event) {
         if (event.at() < until) {
             if (event.at() < from && events.size() == EARLIER_EVENTS_MAX) {
                 events.remove();
@@ -74,8 +74,8 @@ public final class TimelineBuilder {
     }
 
     /** Returns the window. */
-    public Timeline build() {
-        return new Timeline(
+    public PlaybackTimeline build() {
+        return new PlaybackTimeline(
                 from,
                 until,
                 List.copyOf(frames),

@@ -10,8 +10,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 
-import io.jangada.playground.timeline.Frame;
 import io.jangada.playground.timeline.MessageView;
+import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Input;
@@ -56,7 +56,7 @@ final class StepFilesTest {
         assertThat(file.window(0).frames())
                 .hasSize(200)
                 .allMatch(frame -> frame.violation() == null);
-        Frame last = file.window(file.summary().end()).frames().getFirst();
+        TimelineFrame last = file.window(file.summary().end()).frames().getFirst();
         assertThat(last.violation()).isEqualTo(VIOLATION);
         assertThat(last.servers()).hasSize(SCENE.setup().members());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.playground.file.StepFile;
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.PlaybackTimeline;
 
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,7 @@ final class PlaygroundServerTest {
                     }
 
                     @Override
-                    public Timeline window(long from) {
+                    public PlaybackTimeline window(long from) {
                         throw new IllegalStateException("a failure that this test expects");
                     }
                 };

@@ -1,23 +1,23 @@
 package io.jangada.playground.scene;
 
-import io.jangada.playground.timeline.Event;
-import io.jangada.playground.timeline.Frame;
 import io.jangada.playground.timeline.LogView;
+import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.ServerView;
-import io.jangada.playground.timeline.Timeline;
+import io.jangada.playground.timeline.TimelineEvent;
+import io.jangada.playground.timeline.TimelineFrame;
 
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** One position of a run, as the page gets it. */
-record Moment(Frame frame, List<String> events) {
+record Moment(TimelineFrame frame, List<String> events) {
     static Moment of(Run run, long at) {
-        Timeline window = run.window(at);
+        PlaybackTimeline window = run.window(at);
         return new Moment(
                 window.frames().getFirst(),
                 window.events().stream()
                         .filter(event -> event.at() <= at)
-                        .map(Event::text)
+                        .map(TimelineEvent::text)
                         .toList());
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
 import io.jangada.playground.cluster.ClusterSettings;
+import io.jangada.playground.cluster.SimulatedCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,8 +82,8 @@ final class RunTest {
     }
 
     /** Returns all that a link depends on in a scene, which excludes the narration. */
-    private static String script(Scene scene) {
-        List<Long> stepTimes = scene.steps().stream().map(Scene.Step::at).toList();
+    private static String script(GuidedScene scene) {
+        List<Long> stepTimes = scene.steps().stream().map(GuidedScene.Step::at).toList();
         return List.of(scene.id(), scene.settings(), scene.preset(), scene.actions(), stepTimes)
                 .toString();
     }
@@ -141,7 +141,7 @@ final class RunTest {
     void oracleCountsItsChecks() {
         assertThat(Moment.of(new Run(null, SETTINGS, List.of()), 0).frame().comparisons())
                 .containsExactly(0L, 0L, 0L, 0L, 0L);
-        Scene scene = Scenes.byId("no-op");
+        GuidedScene scene = Scenes.byId("no-op");
         List<Long> counts =
                 Moment.of(new Run(scene, SETTINGS, List.of()), 600_000).frame().comparisons();
         assertThat(counts).startsWith(2L, 1L).allMatch(count -> count > 0);
@@ -149,9 +149,10 @@ final class RunTest {
 
     @Test
     void violationReachesTheTimeline() {
-        Cluster.Preset impossible =
-                new Cluster.Preset(64, List.of(), List.of(List.of(1, 3), List.of(2, 3)));
-        Scene scene = new Scene("impossible", "", SETTINGS, impossible, List.of(), List.of());
+        SimulatedCluster.Preset impossible =
+                new SimulatedCluster.Preset(64, List.of(), List.of(List.of(1, 3), List.of(2, 3)));
+        GuidedScene scene =
+                new GuidedScene("impossible", "", SETTINGS, impossible, List.of(), List.of());
         assertThat(
                         String.valueOf(
                                 Moment.of(new Run(scene, SETTINGS, List.of()), 0)

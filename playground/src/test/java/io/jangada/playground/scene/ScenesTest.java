@@ -11,7 +11,7 @@ import java.util.List;
 /** Checks that each step of each scene shows what its narration claims. */
 final class ScenesTest {
     private static List<Moment> steps(String id, String... roles) {
-        Scene scene = Scenes.byId(id);
+        GuidedScene scene = Scenes.byId(id);
         Run run = new Run(scene, scene.settings(), List.of());
         assertThat(Moment.of(run, 5_000_000).frame().violation()).isNull();
         List<Moment> steps = scene.steps().stream().map(step -> Moment.of(run, step.at())).toList();

@@ -20,7 +20,7 @@ final class KnownVersions {
      * The writes with an unknown outcome, by key. Each may have created a revision whose writer is
      * unknown.
      */
-    private final Map<String, List<Operation>> indeterminateByKey = new HashMap<>();
+    private final Map<String, List<ClientOperation>> indeterminateByKey = new HashMap<>();
 
     private final List<Long> indeterminateInvocations = new ArrayList<>();
 
@@ -38,7 +38,7 @@ final class KnownVersions {
      * Records a write with an unknown outcome. Writes must be added in the order of their
      * invocation.
      */
-    void addIndeterminate(Operation operation) {
+    void addIndeterminate(ClientOperation operation) {
         indeterminateInvocations.add(operation.invoked());
         for (KeyChange change : operation.request().changes()) {
             indeterminateByKey
@@ -92,7 +92,7 @@ final class KnownVersions {
      * Returns whether {@code read} is possible at this revision, for a key whose state is
      * uncertain.
      */
-    boolean isPossible(Read read, long revision, Operation reader) {
+    boolean isPossible(Read read, long revision, ClientOperation reader) {
         Map.Entry<Long, KeyChange> last = last(read.key(), revision);
         KeyChange change = new KeyChange(read.key(), read.value());
         boolean seen = last == null ? read.value() == null : last.getValue().equals(change);
@@ -105,7 +105,7 @@ final class KnownVersions {
      * Records what {@code reader} saw of a revision whose writer is unknown. Returns false if no
      * single write with an unknown outcome can have made all the changes seen of that revision.
      */
-    boolean recordRead(Read read, Operation reader) {
+    boolean recordRead(Read read, ClientOperation reader) {
         KeyChange change = new KeyChange(read.key(), read.value());
         List<KeyChange> changes =
                 observedChanges.computeIfAbsent(read.modRevision(), ignored -> new ArrayList<>());
@@ -122,7 +122,7 @@ final class KnownVersions {
     /** Returns the last known revision, up to {@code revision}, that changed the key. */
     long lastChangeRevision(String key, long revision) {
         Map.Entry<Long, KeyChange> last = last(key, revision);
-        return last == null ? History.FIRST_REVISION : last.getKey();
+        return last == null ? ClientHistory.FIRST_REVISION : last.getKey();
     }
 
     private Map.@Nullable Entry<Long, KeyChange> last(String key, long revision) {
@@ -130,8 +130,8 @@ final class KnownVersions {
         return versions == null ? null : versions.floorEntry(revision);
     }
 
-    private boolean hasIndeterminateWriter(List<KeyChange> changes, Operation reader) {
-        for (Operation operation :
+    private boolean hasIndeterminateWriter(List<KeyChange> changes, ClientOperation reader) {
+        for (ClientOperation operation :
                 indeterminateByKey.getOrDefault(changes.getFirst().key(), List.of())) {
             if (operation.invoked() > reader.returned()) {
                 return false;

@@ -37,7 +37,7 @@ final class LinearizationSearch<S> {
     }
 
     private final SequentialSpec<S> spec;
-    private final List<Operation> operations;
+    private final List<ClientOperation> operations;
     private final long stepsMax;
     private final BitSet placed = new BitSet();
     private final Set<VisitedNode<S>> visited = new HashSet<>();
@@ -50,7 +50,7 @@ final class LinearizationSearch<S> {
     /**
      * @param operations in the order of their invocation
      */
-    LinearizationSearch(SequentialSpec<S> spec, List<Operation> operations, long stepsMax) {
+    LinearizationSearch(SequentialSpec<S> spec, List<ClientOperation> operations, long stepsMax) {
         this.spec = spec;
         this.operations = operations;
         this.stepsMax = stepsMax;
@@ -107,7 +107,7 @@ final class LinearizationSearch<S> {
         }
         Set<Request> seenRequests = new HashSet<>();
         for (int each : minimal()) {
-            Operation operation = operations.get(each);
+            ClientOperation operation = operations.get(each);
             boolean isDistinct =
                     operation.response() != null || seenRequests.add(operation.request());
             S state = isDistinct ? step(frame.state, each) : null;
@@ -144,7 +144,7 @@ final class LinearizationSearch<S> {
         for (int each = placed.nextClearBit(0);
                 each < operations.size();
                 each = placed.nextClearBit(each + 1)) {
-            Operation operation = operations.get(each);
+            ClientOperation operation = operations.get(each);
             if (operation.invoked() > firstReturn) {
                 break;
             }
@@ -179,9 +179,9 @@ final class LinearizationSearch<S> {
     /** Describes the point at which the longest attempt ended. */
     private String describeDeadEnd() {
         placed.or(furthest.placed());
-        Operation first = null;
+        ClientOperation first = null;
         for (int each : minimal()) {
-            Operation operation = operations.get(each);
+            ClientOperation operation = operations.get(each);
             if (first == null || operation.returned() < first.returned()) {
                 first = operation;
             }

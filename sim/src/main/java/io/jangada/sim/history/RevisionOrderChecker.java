@@ -24,16 +24,16 @@ import java.util.TreeMap;
  */
 public final class RevisionOrderChecker {
     /** An operation and its position in the order. */
-    private record PositionedOperation(Operation operation, long position) {}
+    private record PositionedOperation(ClientOperation operation, long position) {}
 
     private final List<PositionedOperation> positioned = new ArrayList<>();
-    private final TreeMap<Long, Operation> writers = new TreeMap<>();
+    private final TreeMap<Long, ClientOperation> writers = new TreeMap<>();
     private final KnownVersions versions = new KnownVersions();
 
     private RevisionOrderChecker() {}
 
     /** Returns a description of the first violation, or null if none is found. */
-    public static @Nullable String violation(History history) {
+    public static @Nullable String violation(ClientHistory history) {
         return new RevisionOrderChecker().check(history, null);
     }
 
@@ -42,14 +42,16 @@ public final class RevisionOrderChecker {
      *
      * @param committed every revision of the store, in order from the first and without a gap
      */
-    public static @Nullable String violation(History history, List<CommittedRevision> committed) {
+    public static @Nullable String violation(
+            ClientHistory history, List<CommittedRevision> committed) {
         return new RevisionOrderChecker().check(history, committed);
     }
 
-    private @Nullable String check(History history, @Nullable List<CommittedRevision> committed) {
-        List<Operation> operations =
+    private @Nullable String check(
+            ClientHistory history, @Nullable List<CommittedRevision> committed) {
+        List<ClientOperation> operations =
                 history.operations().stream()
-                        .sorted(Comparator.comparingLong(Operation::invoked))
+                        .sorted(Comparator.comparingLong(ClientOperation::invoked))
                         .toList();
         String violation = findDuplicateRevision(operations);
         if (violation == null) {
@@ -61,7 +63,7 @@ public final class RevisionOrderChecker {
         if (violation == null) {
             violation = checkRealTimeOrder();
         }
-        for (Operation operation : operations) {
+        for (ClientOperation operation : operations) {
             Response response = operation.response();
             if (violation == null && response != null) {
                 violation = checkResponse(operation, response);
@@ -70,14 +72,14 @@ public final class RevisionOrderChecker {
         return violation;
     }
 
-    private @Nullable String findDuplicateRevision(List<Operation> operations) {
-        for (Operation operation : operations) {
+    private @Nullable String findDuplicateRevision(List<ClientOperation> operations) {
+        for (ClientOperation operation : operations) {
             Response response = operation.response();
             if (response != null) {
                 boolean changed = response.changed(operation.request());
                 long revision = response.revision();
                 positioned.add(new PositionedOperation(operation, position(revision, changed)));
-                Operation other = changed ? writers.put(revision, operation) : null;
+                ClientOperation other = changed ? writers.put(revision, operation) : null;
                 if (other != null) {
                     return other + " and " + operation + " both created revision " + revision;
                 }
@@ -90,12 +92,12 @@ public final class RevisionOrderChecker {
         return changed ? 2 * revision : 2 * revision + 1;
     }
 
-    private @Nullable String inferVersions(List<Operation> operations) {
+    private @Nullable String inferVersions(List<ClientOperation> operations) {
         writers.forEach((revision, writer) -> versions.add(revision, writer.request().changes()));
         operations.stream()
-                .filter(Operation::isIndeterminateWrite)
+                .filter(ClientOperation::isIndeterminateWrite)
                 .forEach(versions::addIndeterminate);
-        for (Operation operation : operations) {
+        for (ClientOperation operation : operations) {
             Response response = operation.response();
             for (Read read : response == null ? List.<Read>of() : response.reads()) {
                 boolean made = read.value() == null || writers.containsKey(read.modRevision());
@@ -109,9 +111,9 @@ public final class RevisionOrderChecker {
     }
 
     private @Nullable String loadCommitted(
-            List<Operation> operations, List<CommittedRevision> committed) {
-        Map<List<KeyChange>, Deque<Operation>> indeterminate = new HashMap<>();
-        for (Operation operation : operations) {
+            List<ClientOperation> operations, List<CommittedRevision> committed) {
+        Map<List<KeyChange>, Deque<ClientOperation>> indeterminate = new HashMap<>();
+        for (ClientOperation operation : operations) {
             if (operation.isIndeterminateWrite()) {
                 List<KeyChange> changes = KeyChange.sortedByKey(operation.request().changes());
                 indeterminate
@@ -119,14 +121,14 @@ public final class RevisionOrderChecker {
                         .add(operation);
             }
         }
-        long last = History.FIRST_REVISION;
+        long last = ClientHistory.FIRST_REVISION;
         for (CommittedRevision commit : committed) {
             if (commit.revision() != ++last) {
                 throw new IllegalArgumentException(
                         "expected revision " + last + " next, but got " + commit);
             }
             versions.add(last, commit.changes());
-            Operation writer = writers.get(last);
+            ClientOperation writer = writers.get(last);
             if (writer == null) {
                 // Take the earliest invocation, which is the least likely to contradict real time.
                 writer = indeterminate.getOrDefault(commit.changes(), new ArrayDeque<>()).poll();
@@ -176,14 +178,14 @@ public final class RevisionOrderChecker {
         return null;
     }
 
-    private @Nullable String checkResponse(Operation operation, Response response) {
+    private @Nullable String checkResponse(ClientOperation operation, Response response) {
         Request request = operation.request();
         long revision = response.revision();
         long before = response.changed(request) ? revision - 1 : revision;
-        if (before < History.FIRST_REVISION) {
+        if (before < ClientHistory.FIRST_REVISION) {
             return operation + " reports a revision before the store's first";
         }
-        long gaps = versions.countUnexplained(History.FIRST_REVISION, revision);
+        long gaps = versions.countUnexplained(ClientHistory.FIRST_REVISION, revision);
         if (gaps > versions.countIndeterminateUpTo(operation.returned())) {
             return operation
                     + " reports a revision that needs more writes than the clients requested";
@@ -225,7 +227,7 @@ public final class RevisionOrderChecker {
     private String describeLastWrites(Request request, long revision) {
         StringBuilder text = new StringBuilder();
         for (String key : request.keys()) {
-            Operation writer = writers.get(versions.lastChangeRevision(key, revision));
+            ClientOperation writer = writers.get(versions.lastChangeRevision(key, revision));
             if (writer != null) {
                 text.append("; the last change of ").append(key).append(" was ").append(writer);
             }

@@ -13,5 +13,5 @@ interface SequentialSpec<S> {
      * Returns the state after the operation takes effect, which is the same state if it changes
      * nothing. Returns null if the operation's response is impossible in {@code state}.
      */
-    @Nullable S next(S state, Operation operation);
+    @Nullable S next(S state, ClientOperation operation);
 }

@@ -21,11 +21,11 @@ final class SingleKeySpec implements SequentialSpec<SingleKeySpec.State> {
 
     @Override
     public State initialState() {
-        return new State(History.FIRST_REVISION, null, 0);
+        return new State(ClientHistory.FIRST_REVISION, null, 0);
     }
 
     @Override
-    public @Nullable State next(State state, Operation operation) {
+    public @Nullable State next(State state, ClientOperation operation) {
         Request request = operation.request();
         Response response = operation.response();
         if (response == null) {

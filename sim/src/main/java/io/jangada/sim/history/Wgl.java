@@ -40,11 +40,11 @@ public final class Wgl {
      * @param stepsMax the most attempts to linearize an operation, in each single-key search and in
      *     the search of the whole history
      */
-    public static Verdict check(History history, long stepsMax) {
-        List<Operation> operations =
+    public static Verdict check(ClientHistory history, long stepsMax) {
+        List<ClientOperation> operations =
                 history.operations().stream()
                         .filter(each -> each.response() != null || each.isIndeterminateWrite())
-                        .sorted(Comparator.comparingLong(Operation::invoked))
+                        .sorted(Comparator.comparingLong(ClientOperation::invoked))
                         .toList();
         Verdict.Not singleKeyViolation = checkEachKey(operations, stepsMax);
         return singleKeyViolation == null
@@ -53,15 +53,16 @@ public final class Wgl {
                 : singleKeyViolation;
     }
 
-    private static Verdict.@Nullable Not checkEachKey(List<Operation> operations, long stepsMax) {
+    private static Verdict.@Nullable Not checkEachKey(
+            List<ClientOperation> operations, long stepsMax) {
         if (operations.stream().anyMatch(each -> each.request() instanceof Request.Txn)) {
             return null;
         }
         TreeSet<String> keys = new TreeSet<>();
         operations.forEach(each -> keys.addAll(each.request().keys()));
         for (String key : keys) {
-            List<Operation> ofKey = new ArrayList<>();
-            for (Operation operation : operations) {
+            List<ClientOperation> ofKey = new ArrayList<>();
+            for (ClientOperation operation : operations) {
                 if (operation.request().keys().contains(key)) {
                     ofKey.add(operation);
                 }

@@ -33,10 +33,10 @@ final class WholeStoreSpec implements SequentialSpec<WholeStoreSpec.State> {
     private final Map<Long, Set<KeyChange>> observedChanges = new HashMap<>();
 
     /** The highest revision in any response. Later writes affect no response. */
-    private long lastRevision = History.FIRST_REVISION;
+    private long lastRevision = ClientHistory.FIRST_REVISION;
 
-    WholeStoreSpec(List<Operation> operations) {
-        for (Operation operation : operations) {
+    WholeStoreSpec(List<ClientOperation> operations) {
+        for (ClientOperation operation : operations) {
             Response response = operation.response();
             if (response != null) {
                 lastRevision = Math.max(lastRevision, response.revision());
@@ -54,11 +54,11 @@ final class WholeStoreSpec implements SequentialSpec<WholeStoreSpec.State> {
 
     @Override
     public State initialState() {
-        return new State(History.FIRST_REVISION, Map.of());
+        return new State(ClientHistory.FIRST_REVISION, Map.of());
     }
 
     @Override
-    public @Nullable State next(State state, Operation operation) {
+    public @Nullable State next(State state, ClientOperation operation) {
         Request request = operation.request();
         Response expected = SequentialStore.respond(request, state::key, state.revision);
         Response response = operation.response();

@@ -11,8 +11,8 @@ import io.jangada.node.Outcome;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.history.Condition;
-import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.Request;
 import io.jangada.sim.history.Response;
 import io.jangada.sim.world.Answer;
@@ -49,7 +49,7 @@ final class KeyValueClient {
     private long writeCount;
 
     /** The request in flight, as an operation with an unknown outcome. */
-    private @Nullable Operation inFlight;
+    private @Nullable ClientOperation inFlight;
 
     KeyValueClient(
             KeyValueLoad load,
@@ -70,7 +70,7 @@ final class KeyValueClient {
         return inFlight == null;
     }
 
-    @Nullable Operation inFlight() {
+    @Nullable ClientOperation inFlight() {
         return inFlight;
     }
 
@@ -81,7 +81,7 @@ final class KeyValueClient {
                 () -> {
                     if (!load.isStopped()) {
                         Request request = nextRequest();
-                        inFlight = Operation.unknown(number, request, cluster.now());
+                        inFlight = ClientOperation.unknown(number, request, cluster.now());
                         new RetriedRequest(request, cluster.now()).attempt();
                     }
                 });
@@ -225,8 +225,8 @@ final class KeyValueClient {
                 case Decision.GiveUp(var outcome) ->
                         end(
                                 outcome == Decision.Outcome.FAILED && !mayHaveBeenApplied
-                                        ? Operation.failed(number, request, invoked)
-                                        : Operation.unknown(number, request, invoked));
+                                        ? ClientOperation.failed(number, request, invoked)
+                                        : ClientOperation.unknown(number, request, invoked));
             }
         }
 
@@ -238,10 +238,10 @@ final class KeyValueClient {
                         }
                     });
             response.reads().forEach(read -> seenRevisions.put(read.key(), read.modRevision()));
-            end(Operation.answered(number, request, invoked, cluster.now(), response));
+            end(ClientOperation.answered(number, request, invoked, cluster.now(), response));
         }
 
-        private void end(Operation operation) {
+        private void end(ClientOperation operation) {
             generation++;
             inFlight = null;
             load.record(operation);

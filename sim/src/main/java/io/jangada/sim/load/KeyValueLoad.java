@@ -5,10 +5,10 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.history.ClientHistory;
+import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.history.CommittedRevision;
-import io.jangada.sim.history.History;
 import io.jangada.sim.history.KeyChange;
-import io.jangada.sim.history.Operation;
 import io.jangada.sim.history.RevisionOrderChecker;
 import io.jangada.sim.history.Wgl;
 import io.jangada.sim.world.Cluster;
@@ -47,7 +47,7 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
     private final Size size;
     private final long stepsMax;
     private final List<KeyValueClient> clients = new ArrayList<>();
-    private final List<Operation> operations = new ArrayList<>();
+    private final List<ClientOperation> operations = new ArrayList<>();
     private final TreeMap<Long, CommittedRevision> committed = new TreeMap<>();
     private boolean sessions;
     private boolean stopped;
@@ -162,7 +162,7 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
         return acknowledged;
     }
 
-    void record(Operation operation) {
+    void record(ClientOperation operation) {
         operations.add(operation);
         if (operation.response() != null && operation.response().changed(operation.request())) {
             acknowledged++;
@@ -201,10 +201,10 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
     }
 
     /** Each write of unknown outcome can double the search, and most were never committed. */
-    private History withoutUncommittedWrites() {
+    private ClientHistory withoutUncommittedWrites() {
         Set<KeyChange> changes = new LinkedHashSet<>();
         committed.values().forEach(revision -> changes.addAll(revision.changes()));
-        return new History(
+        return new ClientHistory(
                 operations().stream()
                         .filter(each ->
                                 each.response() != null
@@ -213,19 +213,19 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
     }
 
     /** Returns the clients' operations so far, with their outcomes. */
-    public List<Operation> operations() {
+    public List<ClientOperation> operations() {
         return history().operations();
     }
 
     /** Returns the history, with the requests still in flight as operations of unknown outcome. */
-    private History history() {
-        List<Operation> all = new ArrayList<>(operations);
+    private ClientHistory history() {
+        List<ClientOperation> all = new ArrayList<>(operations);
         clients.forEach(client -> {
-            Operation waiting = client.inFlight();
+            ClientOperation waiting = client.inFlight();
             if (waiting != null) {
                 all.add(waiting);
             }
         });
-        return new History(all);
+        return new ClientHistory(all);
     }
 }

@@ -3,7 +3,7 @@ package io.jangada.sim.nemesis;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
-import io.jangada.sim.history.Operation;
+import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * One simulated run of a scripted fault scenario, with queries over its history. All times are
  * nanoseconds from the start of the run.
  */
-record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> operations) {
+record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperation> operations) {
     static final long MS = 1_000_000;
     static final long SECOND = 1_000 * MS;
 
@@ -108,21 +108,21 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> o
         return responseTimes(FaultScenarioRun::isWrite, from, until);
     }
 
-    private List<Long> responseTimes(Predicate<Operation> kind, long from, long until) {
+    private List<Long> responseTimes(Predicate<ClientOperation> kind, long from, long until) {
         return operations.stream()
                 .filter(kind)
-                .map(Operation::returned)
+                .map(ClientOperation::returned)
                 .filter(moment -> moment >= from && moment < until)
                 .sorted()
                 .toList();
     }
 
-    private static boolean isWrite(Operation operation) {
+    private static boolean isWrite(ClientOperation operation) {
         var response = operation.response();
         return response != null && response.changed(operation.request());
     }
 
-    private static boolean isRead(Operation operation) {
+    private static boolean isRead(ClientOperation operation) {
         return operation.response() != null && operation.request().changes().isEmpty();
     }
 
@@ -163,7 +163,7 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<Operation> o
     /** Returns the latencies of the operations that began in the interval, in ascending order. */
     List<Long> latencies(long from, long until) {
         List<Long> latencies = new ArrayList<>();
-        for (Operation operation : operations) {
+        for (ClientOperation operation : operations) {
             if (operation.invoked() >= from && operation.invoked() < until) {
                 long returned = operation.returned();
                 latencies.add(

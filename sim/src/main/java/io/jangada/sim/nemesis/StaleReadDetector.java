@@ -4,7 +4,7 @@ import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
 
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
-import io.jangada.sim.history.Operation;
+import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.history.Response;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Cluster;
@@ -84,9 +84,10 @@ final class StaleReadDetector implements StoreWorkload<Result> {
      *
      * @param operations the history of the normal clients
      */
-    static List<ObservedRead> staleReads(List<ObservedRead> reads, List<Operation> operations) {
+    static List<ObservedRead> staleReads(
+            List<ObservedRead> reads, List<ClientOperation> operations) {
         TreeMap<Long, Long> known = new TreeMap<>();
-        for (Operation operation : operations) {
+        for (ClientOperation operation : operations) {
             Response response = operation.response();
             if (response != null) {
                 known.merge(operation.returned(), response.revision(), Math::max);

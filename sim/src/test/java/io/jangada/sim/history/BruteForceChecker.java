@@ -14,16 +14,16 @@ import java.util.Map;
 final class BruteForceChecker {
     private BruteForceChecker() {}
 
-    static boolean isLinearizable(History history) {
+    static boolean isLinearizable(ClientHistory history) {
         return extend(new ArrayList<>(), new ArrayList<>(history.operations()));
     }
 
-    private static boolean extend(List<Operation> order, List<Operation> left) {
+    private static boolean extend(List<ClientOperation> order, List<ClientOperation> left) {
         if (left.stream().allMatch(each -> each.response() == null) && isValidOrder(order)) {
             return true;
         }
-        for (Operation each : List.copyOf(left)) {
-            if (!(each.outcome() instanceof Outcome.Failed)) {
+        for (ClientOperation each : List.copyOf(left)) {
+            if (!(each.outcome() instanceof OperationOutcome.Failed)) {
                 left.remove(each);
                 order.add(each);
                 boolean found = extend(order, left);
@@ -37,7 +37,7 @@ final class BruteForceChecker {
         return false;
     }
 
-    private static boolean isValidOrder(List<Operation> order) {
+    private static boolean isValidOrder(List<ClientOperation> order) {
         for (int later = 0; later < order.size(); later++) {
             for (int sooner = 0; sooner < later; sooner++) {
                 if (order.get(later).returned() < order.get(sooner).invoked()) {
@@ -52,7 +52,7 @@ final class BruteForceChecker {
     }
 
     private static boolean applyAndMatch(
-            Operation operation,
+            ClientOperation operation,
             Map<String, String> values,
             Map<String, Long> revisions,
             long[] revision) {

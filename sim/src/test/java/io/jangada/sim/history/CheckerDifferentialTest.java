@@ -21,7 +21,7 @@ class CheckerDifferentialTest {
         for (int seed = 0; seed < HISTORIES; seed++) {
             Choice choice = KeyedRandom.of(seed, "history", 0);
             HistoryGenerator histories = new HistoryGenerator(choice, seed % 2 == 0);
-            History history = histories.linearizable(1 + choice.below(6), 0.3);
+            ClientHistory history = histories.linearizable(1 + choice.below(6), 0.3);
             if (seed % 4 > 0) {
                 history = histories.mutate(histories.mutate(history));
             }
@@ -43,7 +43,7 @@ class CheckerDifferentialTest {
         for (int seed = 0; seed < HISTORIES; seed++) {
             Choice choice = KeyedRandom.of(seed, "longer history", 0);
             HistoryGenerator histories = new HistoryGenerator(choice, seed % 2 == 0);
-            History history = histories.linearizable(1 + choice.below(20), 0.3);
+            ClientHistory history = histories.linearizable(1 + choice.below(20), 0.3);
             history = histories.mutate(histories.mutate(history));
             boolean wrong = Wgl.check(history, STEPS) instanceof Wgl.Verdict.Not;
             String violation = RevisionOrderChecker.violation(history);
@@ -62,11 +62,11 @@ class CheckerDifferentialTest {
         for (int seed = 0; seed < HISTORIES; seed++) {
             Choice choice = KeyedRandom.of(seed, "known history", 0);
             HistoryGenerator histories = new HistoryGenerator(choice, seed % 2 == 0);
-            History history = histories.linearizable(1 + choice.below(20), 0);
+            ClientHistory history = histories.linearizable(1 + choice.below(20), 0);
             assertThat(RevisionOrderChecker.violation(history)).as("seed %d", seed).isNull();
             history = histories.mutate(histories.mutate(history));
             boolean known =
-                    history.operations().stream().noneMatch(Operation::isIndeterminateWrite);
+                    history.operations().stream().noneMatch(ClientOperation::isIndeterminateWrite);
             boolean linearizable = Wgl.check(history, STEPS) instanceof Wgl.Verdict.Linearizable;
             wrong += linearizable ? 0 : 1;
             String violation = RevisionOrderChecker.violation(history);
@@ -84,7 +84,7 @@ class CheckerDifferentialTest {
         for (int seed = 0; seed < HISTORIES; seed++) {
             Choice choice = KeyedRandom.of(seed, "committed history", 0);
             HistoryGenerator histories = new HistoryGenerator(choice, seed % 2 == 0);
-            History history = histories.linearizable(1 + choice.below(30), 0.3);
+            ClientHistory history = histories.linearizable(1 + choice.below(30), 0.3);
             assertThat(RevisionOrderChecker.violation(history, histories.commits))
                     .as("seed %d %s", seed, history)
                     .isNull();

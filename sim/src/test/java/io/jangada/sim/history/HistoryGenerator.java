@@ -25,8 +25,8 @@ final class HistoryGenerator {
      * Returns a linearizable history. Operations take effect at 10, 20, 30 and so on, and are in
      * flight for up to 25 before and after.
      */
-    History linearizable(int operations, double unknown) {
-        List<Operation> made = new ArrayList<>();
+    ClientHistory linearizable(int operations, double unknown) {
+        List<ClientOperation> made = new ArrayList<>();
         for (int i = 1; i <= operations; i++) {
             long at = 10L * i;
             long invoked = at - choice.below(25);
@@ -35,13 +35,15 @@ final class HistoryGenerator {
                 if (choice.happens(0.6)) {
                     execute(request);
                 }
-                made.add(Operation.unknown(i, request, invoked));
+                made.add(ClientOperation.unknown(i, request, invoked));
             } else {
                 Response response = execute(request);
-                made.add(Operation.answered(i, request, invoked, at + choice.below(25), response));
+                made.add(
+                        ClientOperation.answered(
+                                i, request, invoked, at + choice.below(25), response));
             }
         }
-        return new History(made);
+        return new ClientHistory(made);
     }
 
     private Request request(int number) {
@@ -79,7 +81,7 @@ final class HistoryGenerator {
 
     private Response execute(Request request) {
         Response response = SequentialStore.respond(request, state::key, state.revision());
-        Operation done = Operation.answered(0, request, 0, 0, response);
+        ClientOperation done = ClientOperation.answered(0, request, 0, 0, response);
         WholeStoreSpec.State next = new WholeStoreSpec(List.of()).next(state, done);
         if (next != null && !next.equals(state)) {
             commits.add(new CommittedRevision(next.revision(), request.changes()));
@@ -91,21 +93,21 @@ final class HistoryGenerator {
     /**
      * Returns the history with one operation changed, which may or may not break linearizability.
      */
-    History mutate(History history) {
-        List<Operation> operations = new ArrayList<>(history.operations());
+    ClientHistory mutate(ClientHistory history) {
+        List<ClientOperation> operations = new ArrayList<>(history.operations());
         int place = choice.below(operations.size());
-        Operation operation = operations.get(place);
+        ClientOperation operation = operations.get(place);
         Response response = operation.response();
-        Operation other = response == null ? null : mutate(operation, response);
+        ClientOperation other = response == null ? null : mutate(operation, response);
         operations.set(
                 place,
                 other == null
-                        ? Operation.failed(operation.client(), operation.request(), 0)
+                        ? ClientOperation.failed(operation.client(), operation.request(), 0)
                         : other);
-        return new History(operations);
+        return new ClientHistory(operations);
     }
 
-    private @Nullable Operation mutate(Operation operation, Response response) {
+    private @Nullable ClientOperation mutate(ClientOperation operation, Response response) {
         Request request = operation.request();
         long invoked = operation.invoked();
         long returned = operation.returned();
@@ -113,12 +115,15 @@ final class HistoryGenerator {
         int client = operation.client();
         return switch (choice.below(5)) {
             case 0 ->
-                    Operation.answered(
+                    ClientOperation.answered(
                             client, request, invoked + shift, returned + shift, response);
-            case 1 -> Operation.unknown(client, request, invoked);
+            case 1 -> ClientOperation.unknown(client, request, invoked);
             case 2 ->
-                    Operation.answered(client, request, invoked, returned, otherRevision(response));
-            case 3 -> Operation.answered(client, request, invoked, returned, otherReads(response));
+                    ClientOperation.answered(
+                            client, request, invoked, returned, otherRevision(response));
+            case 3 ->
+                    ClientOperation.answered(
+                            client, request, invoked, returned, otherReads(response));
             default -> null;
         };
     }

@@ -82,12 +82,12 @@ class KnownHistoriesTest {
         assertViolation(
                 "the last change of a was client 2 txn",
                 put(1, "a", "1", 0, 10, 2),
-                Operation.answered(2, increment, 20, 90, Response.written(3)),
-                Operation.answered(3, increment, 20, 90, Response.written(4)));
+                ClientOperation.answered(2, increment, 20, 90, Response.written(3)),
+                ClientOperation.answered(3, increment, 20, 90, Response.written(4)));
         assertLinearizable(
                 put(1, "a", "1", 0, 10, 2),
-                Operation.answered(2, increment, 20, 90, Response.written(3)),
-                Operation.answered(
+                ClientOperation.answered(2, increment, 20, 90, Response.written(3)),
+                ClientOperation.answered(
                         3, increment, 20, 90, Response.failed(3, List.of(new Read("a", "2", 3)))));
     }
 
@@ -96,12 +96,12 @@ class KnownHistoriesTest {
         Request both = putBoth("1");
         assertViolation(
                 "get(b)",
-                Operation.answered(1, both, 0, 10, Response.written(2)),
+                ClientOperation.answered(1, both, 0, 10, Response.written(2)),
                 get(2, 20, 30, 2, Read.absent("b")));
-        History open =
-                new History(
+        ClientHistory open =
+                new ClientHistory(
                         List.of(
-                                Operation.unknown(1, both, 0),
+                                ClientOperation.unknown(1, both, 0),
                                 get(2, 20, 30, 2, new Read("a", "1", 2)),
                                 get(2, 40, 50, 2, Read.absent("b"))));
         assertThat(Wgl.check(open, STEPS)).isInstanceOf(Wgl.Verdict.Not.class);
@@ -117,12 +117,12 @@ class KnownHistoriesTest {
                 "a=7@2", put(1, "a", "1", 0, 10, 2), get(2, 20, 30, 2, new Read("a", "7", 2)));
         assertViolation(
                 "which no client can have written",
-                Operation.unknown(1, new Request.Put("a", "1"), 0),
+                ClientOperation.unknown(1, new Request.Put("a", "1"), 0),
                 get(2, 20, 30, 2, new Read("a", "7", 2)));
         assertViolation(
                 "which no client can have written",
-                Operation.failed(1, new Request.Put("a", "7"), 0),
-                Operation.unknown(2, new Request.Put("b", "7"), 0),
+                ClientOperation.failed(1, new Request.Put("a", "7"), 0),
+                ClientOperation.unknown(2, new Request.Put("b", "7"), 0),
                 get(2, 20, 30, 2, new Read("a", "7", 2)));
     }
 
@@ -138,14 +138,14 @@ class KnownHistoriesTest {
         assertViolation(
                 "more writes than the clients requested",
                 put(1, "a", "1", 0, 10, 3),
-                Operation.unknown(2, new Request.Put("b", "1"), 11));
+                ClientOperation.unknown(2, new Request.Put("b", "1"), 11));
         assertViolation("before the store's first", put(1, "a", "1", 0, 10, 1));
     }
 
     @Test
     void indeterminateWriteMayTakeEffectLater() {
         assertLinearizable(
-                Operation.unknown(1, new Request.Put("a", "1"), 0),
+                ClientOperation.unknown(1, new Request.Put("a", "1"), 0),
                 get(2, 10, 20, 1, Read.absent("a")),
                 put(2, "b", "1", 30, 40, 2),
                 get(2, 50, 60, 2, Read.absent("a")),
@@ -155,7 +155,7 @@ class KnownHistoriesTest {
     @Test
     void indeterminateWriteMayNeverTakeEffect() {
         assertLinearizable(
-                Operation.unknown(1, new Request.Put("a", "1"), 0),
+                ClientOperation.unknown(1, new Request.Put("a", "1"), 0),
                 put(2, "b", "1", 30, 40, 2),
                 get(2, 50, 60, 2, Read.absent("a")));
     }
@@ -164,12 +164,12 @@ class KnownHistoriesTest {
     void detectsIndeterminateWriteThatDisappears() {
         assertViolation(
                 "no a",
-                Operation.unknown(1, new Request.Put("a", "1"), 0),
+                ClientOperation.unknown(1, new Request.Put("a", "1"), 0),
                 get(2, 10, 20, 2, new Read("a", "1", 2)),
                 get(2, 30, 40, 2, Read.absent("a")));
         assertViolation(
                 "no a",
-                Operation.unknown(1, new Request.Put("a", "1"), 0),
+                ClientOperation.unknown(1, new Request.Put("a", "1"), 0),
                 get(2, 10, 20, 2, new Read("a", "1", 2)),
                 put(3, "b", "1", 21, 22, 3),
                 get(2, 30, 40, 3, Read.absent("a")));
@@ -180,28 +180,28 @@ class KnownHistoriesTest {
         assertViolation(
                 "which no client can have written",
                 get(2, 10, 20, 2, new Read("a", "1", 2)),
-                Operation.unknown(1, new Request.Put("a", "1"), 30));
+                ClientOperation.unknown(1, new Request.Put("a", "1"), 30));
     }
 
     @Test
     void indeterminateWriteExplainsOnlyItsOwnEffect() {
-        Operation one = put(1, "a", "1", 0, 10, 2);
-        Operation last = put(1, "b", "1", 20, 30, 4);
+        ClientOperation one = put(1, "a", "1", 0, 10, 2);
+        ClientOperation last = put(1, "b", "1", 20, 30, 4);
         assertViolation(
                 "no a, which is impossible",
                 one,
-                Operation.unknown(2, new Request.Put("a", "2"), 11),
+                ClientOperation.unknown(2, new Request.Put("a", "2"), 11),
                 last,
                 get(3, 40, 50, 4, Read.absent("a")));
         assertLinearizable(
                 one,
-                Operation.unknown(2, new Request.Delete("a"), 11),
+                ClientOperation.unknown(2, new Request.Delete("a"), 11),
                 last,
                 get(3, 40, 50, 4, Read.absent("a")));
         assertViolation(
                 "should have returned",
                 one,
-                Operation.unknown(2, new Request.Delete("a"), 11),
+                ClientOperation.unknown(2, new Request.Delete("a"), 11),
                 get(3, 40, 50, 2, Read.absent("a")));
         Request reads =
                 new Request.Txn(
@@ -209,9 +209,9 @@ class KnownHistoriesTest {
         assertViolation(
                 "no b, which is impossible",
                 one,
-                Operation.unknown(2, new Request.Delete("a"), 11),
+                ClientOperation.unknown(2, new Request.Delete("a"), 11),
                 last,
-                Operation.answered(
+                ClientOperation.answered(
                         3,
                         reads,
                         40,
@@ -223,8 +223,8 @@ class KnownHistoriesTest {
     void detectsRevisionMixedFromTwoIndeterminateTransactions() {
         assertViolation(
                 "which no client can have written",
-                Operation.unknown(1, putBoth("1"), 0),
-                Operation.unknown(2, putBoth("2"), 0),
+                ClientOperation.unknown(1, putBoth("1"), 0),
+                ClientOperation.unknown(2, putBoth("2"), 0),
                 get(2, 20, 30, 2, new Read("a", "1", 2)),
                 get(2, 40, 50, 2, new Read("b", "2", 2)));
     }
@@ -253,7 +253,7 @@ class KnownHistoriesTest {
     void detectsEffectOfRejectedWrite() {
         assertViolation(
                 "a=1@2",
-                Operation.failed(1, new Request.Put("a", "1"), 0),
+                ClientOperation.failed(1, new Request.Put("a", "1"), 0),
                 get(2, 10, 20, 2, new Read("a", "1", 2)));
     }
 
@@ -265,12 +265,12 @@ class KnownHistoriesTest {
 
     @Test
     void commitsRevealOrderOfIndeterminateWrites() {
-        History history =
-                new History(
+        ClientHistory history =
+                new ClientHistory(
                         List.of(
                                 put(1, "b", "1", 0, 10, 2),
                                 put(1, "b", "2", 11, 20, 4),
-                                Operation.unknown(2, new Request.Put("a", "1"), 30)));
+                                ClientOperation.unknown(2, new Request.Put("a", "1"), 30)));
         assertThat(RevisionOrderChecker.violation(history)).contains("more writes");
         assertThat(
                         RevisionOrderChecker.violation(
@@ -284,7 +284,7 @@ class KnownHistoriesTest {
 
     @Test
     void detectsAcknowledgedWriteThatWasNotCommitted() {
-        History history = new History(List.of(put(1, "a", "1", 0, 10, 2)));
+        ClientHistory history = new ClientHistory(List.of(put(1, "a", "1", 0, 10, 2)));
         assertThat(RevisionOrderChecker.violation(history, List.of(commit(2, "a", "1")))).isNull();
         assertThat(RevisionOrderChecker.violation(history, List.of()))
                 .contains("the last committed revision is");
@@ -294,7 +294,9 @@ class KnownHistoriesTest {
 
     @Test
     void detectsWriteCommittedTwice() {
-        History history = new History(List.of(Operation.unknown(1, new Request.Put("a", "1"), 0)));
+        ClientHistory history =
+                new ClientHistory(
+                        List.of(ClientOperation.unknown(1, new Request.Put("a", "1"), 0)));
         assertThat(RevisionOrderChecker.violation(history, List.of(commit(2, "a", "1")))).isNull();
         assertThat(
                         RevisionOrderChecker.violation(
@@ -306,31 +308,31 @@ class KnownHistoriesTest {
     void rejectsCommitListWithGap() {
         assertThatThrownBy(() ->
                         RevisionOrderChecker.violation(
-                                new History(List.of()), List.of(commit(3, "a", "1"))))
+                                new ClientHistory(List.of()), List.of(commit(3, "a", "1"))))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    private static void assertLinearizable(Operation... operations) {
-        History history = new History(List.of(operations));
+    private static void assertLinearizable(ClientOperation... operations) {
+        ClientHistory history = new ClientHistory(List.of(operations));
         assertThat(RevisionOrderChecker.violation(history)).isNull();
         assertThat(Wgl.check(history, STEPS)).isInstanceOf(Wgl.Verdict.Linearizable.class);
     }
 
-    private static void assertViolation(String sentence, Operation... operations) {
-        History history = new History(List.of(operations));
+    private static void assertViolation(String sentence, ClientOperation... operations) {
+        ClientHistory history = new ClientHistory(List.of(operations));
         assertThat(RevisionOrderChecker.violation(history)).contains(sentence);
         assertThat(Wgl.check(history, STEPS)).isInstanceOf(Wgl.Verdict.Not.class);
     }
 
-    private static Operation put(
+    private static ClientOperation put(
             int client, String key, String value, long invoked, long returned, long revision) {
-        return Operation.answered(
+        return ClientOperation.answered(
                 client, new Request.Put(key, value), invoked, returned, Response.written(revision));
     }
 
-    private static Operation get(
+    private static ClientOperation get(
             int client, long invoked, long returned, long revision, Read read) {
-        return Operation.answered(
+        return ClientOperation.answered(
                 client,
                 new Request.Get(read.key()),
                 invoked,
@@ -338,9 +340,9 @@ class KnownHistoriesTest {
                 Response.read(revision, read));
     }
 
-    private static Operation delete(
+    private static ClientOperation delete(
             int client, String key, long invoked, long returned, long revision, int keys) {
-        return Operation.answered(
+        return ClientOperation.answered(
                 client,
                 new Request.Delete(key),
                 invoked,

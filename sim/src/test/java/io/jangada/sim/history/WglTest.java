@@ -14,7 +14,7 @@ import java.util.Objects;
 class WglTest {
     @Test
     void verdictIsUnknownAtStepLimit() {
-        History history =
+        ClientHistory history =
                 new HistoryGenerator(KeyedRandom.of(1, "long", 0), true).linearizable(200, 0.1);
         assertThat(Wgl.check(history, 1_000_000)).isInstanceOf(Wgl.Verdict.Linearizable.class);
         assertThat(Wgl.check(history, 10)).isEqualTo(new Wgl.Verdict.Unknown(10));
@@ -22,12 +22,12 @@ class WglTest {
 
     @Test
     void verdictDescribesDeadEnd() {
-        History history =
-                new History(
+        ClientHistory history =
+                new ClientHistory(
                         List.of(
-                                Operation.answered(
+                                ClientOperation.answered(
                                         1, new Request.Put("a", "1"), 0, 10, Response.written(2)),
-                                Operation.answered(
+                                ClientOperation.answered(
                                         2,
                                         new Request.Get("a"),
                                         20,
@@ -44,25 +44,26 @@ class WglTest {
     /** Each key is searched alone first, so indeterminate writes to other keys cost no steps. */
     @Test
     void findsSingleKeyViolationDespiteIndeterminateWritesToOtherKeys() {
-        List<Operation> operations = new ArrayList<>();
+        List<ClientOperation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            operations.add(Operation.unknown(i, new Request.Put("b", "" + i), 0));
+            operations.add(ClientOperation.unknown(i, new Request.Put("b", "" + i), 0));
         }
         operations.add(answeredPut("c", "1", 20, 21));
         operations.add(answeredPut("a", "1", 30, 22));
         operations.add(
-                Operation.answered(
+                ClientOperation.answered(
                         1, new Request.Get("a"), 40, 50, Response.read(23, Read.absent("a"))));
-        assertThat(Wgl.check(new History(operations), 100_000)).isInstanceOf(Wgl.Verdict.Not.class);
+        assertThat(Wgl.check(new ClientHistory(operations), 100_000))
+                .isInstanceOf(Wgl.Verdict.Not.class);
     }
 
     /** Indeterminate operations with the same request are interchangeable. */
     @Test
     void triesIdenticalIndeterminateOperationsOnce() {
-        List<Operation> operations = new ArrayList<>();
+        List<ClientOperation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(
-                    Operation.unknown(
+                    ClientOperation.unknown(
                             i,
                             new Request.Txn(
                                     List.of(), List.of(new Request.Put("b", "1")), List.of()),
@@ -70,9 +71,10 @@ class WglTest {
         }
         operations.add(answeredPut("a", "1", 30, 22));
         operations.add(
-                Operation.answered(
+                ClientOperation.answered(
                         1, new Request.Get("a"), 40, 50, Response.read(22, Read.absent("a"))));
-        assertThat(Wgl.check(new History(operations), 100_000)).isInstanceOf(Wgl.Verdict.Not.class);
+        assertThat(Wgl.check(new ClientHistory(operations), 100_000))
+                .isInstanceOf(Wgl.Verdict.Not.class);
     }
 
     /**
@@ -81,10 +83,10 @@ class WglTest {
      */
     @Test
     void skipsVisitedNodes() {
-        List<Operation> operations = new ArrayList<>();
+        List<ClientOperation> operations = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             operations.add(
-                    Operation.unknown(
+                    ClientOperation.unknown(
                             i,
                             new Request.Txn(
                                     List.of(new Condition.Modified("x", 0)),
@@ -94,9 +96,10 @@ class WglTest {
         }
         operations.add(answeredPut("a", "1", 30, 7));
         operations.add(
-                Operation.answered(
+                ClientOperation.answered(
                         1, new Request.Get("a"), 40, 50, Response.read(7, Read.absent("a"))));
-        assertThat(Wgl.check(new History(operations), 20_000)).isInstanceOf(Wgl.Verdict.Not.class);
+        assertThat(Wgl.check(new ClientHistory(operations), 20_000))
+                .isInstanceOf(Wgl.Verdict.Not.class);
     }
 
     /**
@@ -105,37 +108,39 @@ class WglTest {
      */
     @Test
     void usesReadsToIdentifyWriterOfRevision() {
-        List<Operation> operations = new ArrayList<>();
+        List<ClientOperation> operations = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            operations.add(Operation.unknown(i, new Request.Put("k" + i, "1"), 0));
+            operations.add(ClientOperation.unknown(i, new Request.Put("k" + i, "1"), 0));
         }
         operations.add(answeredPut("a", "1", 30, 12));
         for (int i = 0; i < 10; i++) {
             Read read = new Read("k" + i, "1", 11 - i);
             operations.add(
-                    Operation.answered(
+                    ClientOperation.answered(
                             1, new Request.Get("k" + i), 40, 50, Response.read(12, read)));
         }
-        assertThat(Wgl.check(new History(operations), 2_000))
+        assertThat(Wgl.check(new ClientHistory(operations), 2_000))
                 .isInstanceOf(Wgl.Verdict.Linearizable.class);
     }
 
     /** Without this rule, twelve indeterminate operations give 4,096 dead ends. */
     @Test
     void neverAssignsAcknowledgedRevisionToIndeterminateWrite() {
-        List<Operation> operations = new ArrayList<>();
+        List<ClientOperation> operations = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             Request.Put put = new Request.Put("k" + i, "1");
             operations.add(
-                    Operation.unknown(i, new Request.Txn(List.of(), List.of(put), List.of()), 0));
+                    ClientOperation.unknown(
+                            i, new Request.Txn(List.of(), List.of(put), List.of()), 0));
         }
         for (int i = 0; i < 12; i++) {
             operations.add(answeredPut("a", "" + i, 30L + 10L * i, i + 2));
         }
         operations.add(
-                Operation.answered(
+                ClientOperation.answered(
                         1, new Request.Get("a"), 400, 410, Response.read(13, Read.absent("a"))));
-        assertThat(Wgl.check(new History(operations), 2_000)).isInstanceOf(Wgl.Verdict.Not.class);
+        assertThat(Wgl.check(new ClientHistory(operations), 2_000))
+                .isInstanceOf(Wgl.Verdict.Not.class);
     }
 
     @Test
@@ -159,27 +164,28 @@ class WglTest {
                 Objects.requireNonNull(
                         model.next(
                                 new SingleKeySpec.State(3, null, 0),
-                                Operation.unknown(1, new Request.Put("a", "1"), 0)));
+                                ClientOperation.unknown(1, new Request.Put("a", "1"), 0)));
         assertThat(model.next(open, get(6, new Read("a", "1", 3)))).isNull();
         assertThat(model.next(open, get(6, new Read("a", "1", 7)))).isNull();
         assertThat(model.next(open, get(6, new Read("a", "1", 5))))
                 .isEqualTo(new SingleKeySpec.State(6, "1", 5));
     }
 
-    private static Operation get(long revision, Read read) {
-        return Operation.answered(
+    private static ClientOperation get(long revision, Read read) {
+        return ClientOperation.answered(
                 1, new Request.Get(read.key()), 0, 1, Response.read(revision, read));
     }
 
     @Test
     void searchesLongHistoryInLinearSteps() {
-        History history =
+        ClientHistory history =
                 new HistoryGenerator(KeyedRandom.of(2, "long", 0), true).linearizable(5_000, 0);
         assertThat(Wgl.check(history, 60_000)).isInstanceOf(Wgl.Verdict.Linearizable.class);
     }
 
-    private static Operation answeredPut(String key, String value, long invoked, long revision) {
-        return Operation.answered(
+    private static ClientOperation answeredPut(
+            String key, String value, long invoked, long revision) {
+        return ClientOperation.answered(
                 1, new Request.Put(key, value), invoked, invoked + 5, Response.written(revision));
     }
 }

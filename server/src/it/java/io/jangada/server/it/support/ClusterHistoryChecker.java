@@ -8,8 +8,8 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
+import io.jangada.sim.history.ClientHistory;
 import io.jangada.sim.history.CommittedRevision;
-import io.jangada.sim.history.History;
 import io.jangada.sim.history.KeyChange;
 import io.jangada.sim.history.Request;
 import io.jangada.sim.history.Response;
@@ -67,7 +67,7 @@ public final class ClusterHistoryChecker {
      * Asserts that each of these members has every acknowledged put at its revision. Reads only the
      * changes since the previous check. The clients must be stopped.
      */
-    public void check(History history, int... members) {
+    public void check(ClientHistory history, int... members) {
         long from = firstRevision() + commits.size();
         long last = revision(members[0]);
         for (int member : members) {
@@ -80,7 +80,7 @@ public final class ClusterHistoryChecker {
                         .isEqualTo(commits.subList((int) (from - firstRevision()), commits.size()));
             }
         }
-        for (io.jangada.sim.history.Operation operation : history.operations()) {
+        for (io.jangada.sim.history.ClientOperation operation : history.operations()) {
             Response response = operation.response();
             if (response != null
                     && response.revision() >= from
@@ -108,11 +108,11 @@ public final class ClusterHistoryChecker {
     }
 
     private static long firstRevision() {
-        return History.FIRST_REVISION + 1;
+        return ClientHistory.FIRST_REVISION + 1;
     }
 
     /** Asserts linearizability in two ways: by the order of revisions, and by search. */
-    private void assertLinearizable(History history) {
+    private void assertLinearizable(ClientHistory history) {
         assertThat(RevisionOrderChecker.violation(history, commits)).isNull();
         assertThat(Wgl.check(resolveUnknownOutcomes(history), STEPS_MAX))
                 .isEqualTo(new Wgl.Verdict.Linearizable());
@@ -124,19 +124,19 @@ public final class ClusterHistoryChecker {
      * first saw its revision. A search that had to place these operations itself could run out of
      * memory.
      */
-    private History resolveUnknownOutcomes(History history) {
+    private ClientHistory resolveUnknownOutcomes(ClientHistory history) {
         Map<List<KeyChange>, Long> revisionByChanges = new HashMap<>();
         commits.forEach(commit -> revisionByChanges.put(commit.changes(), commit.revision()));
         NavigableMap<Long, Long> firstSeen = firstSeen(history);
-        List<io.jangada.sim.history.Operation> resolved = new ArrayList<>();
-        for (io.jangada.sim.history.Operation each : history.operations()) {
+        List<io.jangada.sim.history.ClientOperation> resolved = new ArrayList<>();
+        for (io.jangada.sim.history.ClientOperation each : history.operations()) {
             Long revision = revisionByChanges.get(each.request().changes());
             if (each.response() != null) {
                 resolved.add(each);
             } else if (revision != null) {
                 Map.Entry<Long, Long> sighting = firstSeen.ceilingEntry(revision);
                 resolved.add(
-                        io.jangada.sim.history.Operation.answered(
+                        io.jangada.sim.history.ClientOperation.answered(
                                 each.client(),
                                 each.request(),
                                 each.invoked(),
@@ -144,15 +144,15 @@ public final class ClusterHistoryChecker {
                                 Response.written(revision)));
             }
         }
-        return new History(resolved);
+        return new ClientHistory(resolved);
     }
 
     /** Returns, by revision, when a client first saw that revision or a later one. */
-    private static NavigableMap<Long, Long> firstSeen(History history) {
+    private static NavigableMap<Long, Long> firstSeen(ClientHistory history) {
         NavigableMap<Long, Long> firstSeen = new TreeMap<>();
         history.operations().stream()
                 .filter(each -> each.response() != null)
-                .sorted(Comparator.comparingLong(io.jangada.sim.history.Operation::returned))
+                .sorted(Comparator.comparingLong(io.jangada.sim.history.ClientOperation::returned))
                 .forEach(each -> {
                     Response response = each.response();
                     long revision = response == null ? 0 : response.revision();

@@ -5,8 +5,8 @@ import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
-import io.jangada.sim.history.History;
-import io.jangada.sim.history.Operation;
+import io.jangada.sim.history.ClientHistory;
+import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.history.Read;
 import io.jangada.sim.history.Request;
 import io.jangada.sim.history.Response;
@@ -41,7 +41,7 @@ public final class HistoryClients implements AutoCloseable {
     private final Random random;
     private final List<Thread> threads = new ArrayList<>();
     // Filled by all clients; the order does not matter.
-    private final ConcurrentLinkedQueue<Operation> operations = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<ClientOperation> operations = new ConcurrentLinkedQueue<>();
     private final AtomicLong values = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
@@ -99,11 +99,12 @@ public final class HistoryClients implements AutoCloseable {
         try {
             Response response = execute(assignedClient, request);
             operations.add(
-                    Operation.answered(number, request, invoked, System.nanoTime(), response));
+                    ClientOperation.answered(
+                            number, request, invoked, System.nanoTime(), response));
             acknowledged.addAndGet(request instanceof Request.Put ? 1 : 0);
             return true;
         } catch (CallException.OutcomeUnknown maybe) {
-            operations.add(Operation.unknown(number, request, invoked));
+            operations.add(ClientOperation.unknown(number, request, invoked));
         } catch (CallException noEffect) {
             failed.incrementAndGet();
         }
@@ -135,8 +136,8 @@ public final class HistoryClients implements AutoCloseable {
     }
 
     /** Returns the history so far. It is complete only while the clients are stopped. */
-    public History history() {
-        return new History(List.copyOf(operations));
+    public ClientHistory history() {
+        return new ClientHistory(List.copyOf(operations));
     }
 
     /** Returns the number of acknowledged puts so far. */

@@ -14,7 +14,7 @@ import java.util.List;
  * @param comparisons the oracle's counts for the five safety properties; empty without an oracle
  * @param step the step of a file that led to this state; null in a run
  */
-public record Frame(
+public record TimelineFrame(
         long at,
         long clockMicros,
         List<ServerView> servers,
@@ -26,7 +26,7 @@ public record Frame(
     /** One input of a core and its outputs, in words. */
     public record Step(String server, String input, List<String> outputs) {}
 
-    Frame withServers(List<ServerView> others) {
-        return new Frame(at, clockMicros, others, cutLinks, comparisons, violation, step);
+    TimelineFrame withServers(List<ServerView> others) {
+        return new TimelineFrame(at, clockMicros, others, cutLinks, comparisons, violation, step);
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.playground.timeline;
 
 /** One sentence of the event log. */
-public record Event(long at, Tone tone, String text) {
+public record TimelineEvent(long at, Tone tone, String text) {
     /** How the page marks an event. */
     public enum Tone {
         INFO,

@@ -1,10 +1,10 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.playground.timeline.Event.Tone;
-import io.jangada.playground.timeline.Frame;
+import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.ServerView;
-import io.jangada.playground.timeline.Timeline;
 import io.jangada.playground.timeline.TimelineBuilder;
+import io.jangada.playground.timeline.TimelineEvent.Tone;
+import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
  * One run: servers, a network and a virtual clock in microseconds. The same settings and actions
  * always give the same run. It halts at the first violation of an invariant.
  */
-public final class Cluster {
+public final class SimulatedCluster {
     /** The longest election timeout. The shortest is half of it. */
     public static final long ELECTION_TIMEOUT_MAX_MICROS = 300_000;
 
@@ -44,7 +44,7 @@ public final class Cluster {
     }
 
     /** Starts the servers at time 0. The run reports to {@code timeline}. */
-    public Cluster(ClusterSettings settings, Preset preset, TimelineBuilder timeline) {
+    public SimulatedCluster(ClusterSettings settings, Preset preset, TimelineBuilder timeline) {
         this.timeline = timeline;
         List<ServerId> ids =
                 LongStream.rangeClosed(1, ClusterSettings.SERVERS_MAX)
@@ -137,7 +137,7 @@ public final class Cluster {
     }
 
     /** Ends the run and returns its timeline. */
-    public Timeline finish() {
+    public PlaybackTimeline finish() {
         moveClock(now() + 1);
         environment.network.finish();
         return timeline.build();
@@ -164,7 +164,7 @@ public final class Cluster {
         }
         if (environment.changed && timeline.contains(now())) {
             timeline.add(
-                    new Frame(
+                    new TimelineFrame(
                             now(),
                             now(),
                             servers.stream().map(SimulatedServer::view).toList(),

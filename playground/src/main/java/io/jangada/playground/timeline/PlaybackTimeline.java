@@ -11,10 +11,10 @@ import java.util.List;
  * @param events the events of this window, and the latest ones before it
  * @param elections the latest positions at which a leader was elected
  */
-public record Timeline(
+public record PlaybackTimeline(
         long from,
         long until,
-        List<Frame> frames,
+        List<TimelineFrame> frames,
         List<MessageView> messages,
-        List<Event> events,
+        List<TimelineEvent> events,
         List<Long> elections) {}

@@ -5,7 +5,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 
 /** A follower's progress in fetching a snapshot, one chunk at a time. */
-record SnapshotDownload(ServerId source, Snapshot snapshot, int chunks, long requestedAt) {
+record SimulatedDownload(ServerId source, Snapshot snapshot, int chunks, long requestedAt) {
     static final int CHUNKS = 3;
     static final int CHUNK_BYTES = 1024;
 

@@ -7,10 +7,10 @@ import java.util.Collection;
 import java.util.List;
 
 /** The words for servers, configurations and ranges of entries. */
-public final class Names {
+public final class ServerNames {
     private static final int HEX_DIGITS = 6;
 
-    private Names() {}
+    private ServerNames() {}
 
     /** Returns a name such as S3 for a simulated server, and the start of a real member's id. */
     public static String of(ServerId id) {
@@ -22,7 +22,7 @@ public final class Names {
     }
 
     static List<String> of(Collection<ServerId> ids) {
-        return ids.stream().map(Names::of).toList();
+        return ids.stream().map(ServerNames::of).toList();
     }
 
     /** Returns the names separated by commas. */

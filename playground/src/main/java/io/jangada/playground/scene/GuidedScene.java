@@ -1,17 +1,17 @@
 package io.jangada.playground.scene;
 
 import io.jangada.playground.cluster.Action;
-import io.jangada.playground.cluster.Cluster;
 import io.jangada.playground.cluster.ClusterSettings;
+import io.jangada.playground.cluster.SimulatedCluster;
 
 import java.util.List;
 
 /** A guided run: a cluster, the actions that play it, and the narration at chosen moments. */
-public record Scene(
+public record GuidedScene(
         String id,
         String title,
         ClusterSettings settings,
-        Cluster.Preset preset,
+        SimulatedCluster.Preset preset,
         List<Action> actions,
         List<Step> steps) {
 
