@@ -30,7 +30,8 @@ final class CoverageProbeNamesTest {
             }
         }
         assertThat(found).hasSizeGreaterThan(20);
-        try (Stream<Path> files = Files.list(Path.of("src/main/java/io/jangada/sim/world"))) {
+        try (Stream<Path> files =
+                Files.list(Path.of("src/main/java/io/jangada/sim/internal/cluster"))) {
             for (Path file : files.toList()) {
                 RECOVERY.matcher(Files.readString(file))
                         .results()
