@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.OutputHash;
+import io.jangada.node.support.HeapDisk;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Entries;

@@ -3,9 +3,11 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
+import io.jangada.node.support.HeapDisk;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;

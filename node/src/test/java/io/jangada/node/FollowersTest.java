@@ -2,7 +2,8 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

@@ -2,11 +2,12 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;

@@ -3,7 +3,8 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.node.Readiness.Cause;
-import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.driver.CommitHint;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

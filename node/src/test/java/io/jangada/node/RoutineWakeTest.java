@@ -1,10 +1,11 @@
 package io.jangada.node;
 
-import static io.jangada.node.VirtualCluster.MILLISECOND;
+import static io.jangada.node.support.VirtualCluster.MILLISECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 
 import org.junit.jupiter.api.Test;
 

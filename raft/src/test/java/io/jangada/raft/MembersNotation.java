@@ -6,10 +6,10 @@ import java.util.TreeSet;
  * Parses a shorthand for configurations. {@code "1 2 4 / 1 2 3 + 5 6*"} is the joint configuration
  * with voters 1, 2 and 4, outgoing voters 1, 2 and 3, learner 5 and joining learner 6.
  */
-final class MembersNotation {
+public final class MembersNotation {
     private MembersNotation() {}
 
-    static Members parse(String notation) {
+    public static Members parse(String notation) {
         TreeSet<ServerId> voters = new TreeSet<>();
         TreeSet<ServerId> outgoing = new TreeSet<>();
         TreeSet<ServerId> learners = new TreeSet<>();

@@ -7,13 +7,13 @@ import io.jangada.raft.Message.HeartbeatReply;
 import java.util.List;
 
 /** Helpers for the tests of membership changes on one server. */
-final class MembershipTestSupport {
+public final class MembershipTestSupport {
     private static final long MILLISECOND = 1_000_000;
 
     private MembershipTestSupport() {}
 
     /** Returns a leader of term 1 that has committed entry 1 and whose learners have caught up. */
-    static TestServer leader(String members) {
+    public static TestServer leader(String members) {
         TestServer leader =
                 TestServer.of(TestServer.S1, MembersNotation.parse(members)).leadAndCommit();
         for (ServerId learner : MembersNotation.parse(members).learners()) {
@@ -22,40 +22,40 @@ final class MembershipTestSupport {
         return leader.clearOutputs();
     }
 
-    static TestServer change(TestServer leader, String next) {
+    public static TestServer change(TestServer leader, String next) {
         return leader.change(MembersNotation.parse(next));
     }
 
-    static Refusal refusal(TestServer server) {
+    public static Refusal refusal(TestServer server) {
         assertThat(server.outputs(Output.Append.class)).as("nothing is appended").isEmpty();
         return server.outputs(Output.Refuse.class).getFirst().why();
     }
 
     /** The configurations appended since the outputs were last cleared. */
-    static List<Members> appendedConfigurations(TestServer server) {
+    public static List<Members> appendedConfigurations(TestServer server) {
         return server.outputs(Output.Append.class).stream()
                 .flatMap(append -> append.entries().configurations().values().stream())
                 .toList();
     }
 
-    static TestServer acknowledgeAll(TestServer leader, long index, ServerId... peers) {
+    public static TestServer acknowledgeAll(TestServer leader, long index, ServerId... peers) {
         for (ServerId peer : peers) {
             leader.acknowledge(peer, index);
         }
         return leader;
     }
 
-    static TestServer tickTo(TestServer server, long milliseconds) {
+    public static TestServer tickTo(TestServer server, long milliseconds) {
         return server.step(new Input.Tick(milliseconds * MILLISECOND));
     }
 
-    static void confirmRound(TestServer leader, long round, ServerId... peers) {
+    public static void confirmRound(TestServer leader, long round, ServerId... peers) {
         for (ServerId peer : peers) {
             leader.receive(peer, new HeartbeatReply(leader.term(), round, 1));
         }
     }
 
-    static long commitIndex(TestServer server) {
+    public static long commitIndex(TestServer server) {
         return server.status().commitIndex();
     }
 }

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  * Simulates the first election of five servers that start together, with one clock and message
  * delays of 5 to 25 ms.
  */
-final class RandomElection {
+public final class RandomElection {
     private static final long MILLISECOND = 1_000_000;
 
     private final List<TestServer> servers = new ArrayList<>();
@@ -35,7 +35,7 @@ final class RandomElection {
     }
 
     /** The term in which the first leader is elected: 1 if the vote was not split. */
-    static long termOfFirstLeader(int seed) {
+    public static long termOfFirstLeader(int seed) {
         return new RandomElection(seed).run();
     }
 

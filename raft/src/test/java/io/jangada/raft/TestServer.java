@@ -14,18 +14,18 @@ import java.util.TreeSet;
  * A real core with a simulated disk, for tests. A write becomes durable only when the test says so,
  * and a crash keeps only durable writes. Outputs accumulate until {@link #clearOutputs}.
  */
-final class TestServer {
-    static final ServerId S1 = new ServerId(1);
-    static final ServerId S2 = new ServerId(2);
-    static final ServerId S3 = new ServerId(3);
-    static final ServerId S4 = new ServerId(4);
-    static final ServerId S5 = new ServerId(5);
+public final class TestServer {
+    public static final ServerId S1 = new ServerId(1);
+    public static final ServerId S2 = new ServerId(2);
+    public static final ServerId S3 = new ServerId(3);
+    public static final ServerId S4 = new ServerId(4);
+    public static final ServerId S5 = new ServerId(5);
 
     /** etcd's defaults: a heartbeat every 100 ms and a minimum election timeout of 1000 ms. */
-    static final Settings SETTINGS = Settings.of(100, 1000);
+    public static final Settings SETTINGS = Settings.of(100, 1000);
 
     /** Always draws the shortest timeout. */
-    static final Timeouts SHORTEST = (min, max) -> min;
+    public static final Timeouts SHORTEST = (min, max) -> min;
 
     private final Settings settings;
     private final Timeouts timeouts;
@@ -97,12 +97,12 @@ final class TestServer {
         this.raft = new Raft(start, settings, timeouts, Probes.NONE);
     }
 
-    static TestServer of(Start start, Settings settings, Timeouts timeouts) {
+    public static TestServer of(Start start, Settings settings, Timeouts timeouts) {
         return new TestServer(start, settings, timeouts);
     }
 
     /** Returns S1 of {@code servers} voters at its first start. */
-    static TestServer of(int servers) {
+    public static TestServer of(int servers) {
         return of(servers, 0);
     }
 
@@ -110,32 +110,32 @@ final class TestServer {
      * Returns S1 of {@code servers} voters, restarted in {@code term} without a vote and with
      * entries of these terms.
      */
-    static TestServer of(int servers, long term, long... log) {
+    public static TestServer of(int servers, long term, long... log) {
         return of(servers, new HardState(term, null), log);
     }
 
     /** Returns {@code self} at its first start with this configuration. */
-    static TestServer of(ServerId self, Members members) {
+    public static TestServer of(ServerId self, Members members) {
         return of(self, members, HardState.INITIAL, Entries.none(1));
     }
 
-    static TestServer of(ServerId self, Members members, HardState hardState, Entries log) {
+    public static TestServer of(ServerId self, Members members, HardState hardState, Entries log) {
         return of(
                 Start.of(self, members, hardState, log, log.last() + 1, self.value()),
                 SETTINGS,
                 SHORTEST);
     }
 
-    static TestServer of(int servers, HardState hardState, long... log) {
+    public static TestServer of(int servers, HardState hardState, long... log) {
         return of(start(S1, servers, hardState, log), SETTINGS, SHORTEST);
     }
 
-    static Start start(ServerId self, int servers, HardState hardState, long... log) {
+    public static Start start(ServerId self, int servers, HardState hardState, long... log) {
         return Start.of(
                 self, voters(servers), hardState, entries(1, log), log.length + 1L, self.value());
     }
 
-    static Members voters(int servers) {
+    public static Members voters(int servers) {
         TreeSet<ServerId> voters = new TreeSet<>();
         for (int id = 1; id <= servers; id++) {
             voters.add(new ServerId(id));
@@ -144,14 +144,14 @@ final class TestServer {
     }
 
     /** Entries of these terms, one byte each. */
-    static Entries entries(long first, long... terms) {
+    public static Entries entries(long first, long... terms) {
         int[] sizes = new int[terms.length];
         Arrays.fill(sizes, 1);
         return Entries.of(first, terms, Sizes.of(sizes));
     }
 
     /** Returns a new server 1 that takes shortcuts until it is rebooted. */
-    static TestServer withShortcuts(Members members) {
+    public static TestServer withShortcuts(Members members) {
         Start start = Start.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer server = of(start, SETTINGS, SHORTEST);
         server.raft = Raft.withShortcuts(start, SETTINGS, SHORTEST, Probes.NONE);
@@ -160,7 +160,7 @@ final class TestServer {
 
     // Events.
 
-    TestServer step(Input input) {
+    public TestServer step(Input input) {
         List<Output> result = raft.step(input);
         outputs.addAll(result);
         for (Output output : result) {
@@ -174,12 +174,12 @@ final class TestServer {
         return this;
     }
 
-    TestServer receive(ServerId from, Message message) {
+    public TestServer receive(ServerId from, Message message) {
         return step(new Input.Receive(from, message));
     }
 
     /** Makes the oldest pending hard state durable. */
-    TestServer persistHardState() {
+    public TestServer persistHardState() {
         return persistHardState(1);
     }
 
@@ -192,7 +192,7 @@ final class TestServer {
     }
 
     /** Makes the oldest pending append durable. */
-    TestServer persistLog() {
+    public TestServer persistLog() {
         return persistLog(1);
     }
 
@@ -208,7 +208,7 @@ final class TestServer {
     }
 
     /** Makes all pending writes durable. */
-    TestServer persist() {
+    public TestServer persist() {
         while (!pendingHardStates.isEmpty() || !pendingAppends.isEmpty()) {
             if (pendingHardStates.isEmpty()) {
                 persistLog();
@@ -220,7 +220,7 @@ final class TestServer {
     }
 
     /** Discards the pending writes and restarts from the disk. */
-    TestServer crash() {
+    public TestServer crash() {
         return reboot(0, 0, 0);
     }
 
@@ -269,25 +269,25 @@ final class TestServer {
     }
 
     /** Lets the minimum election timeout pass without a message from a leader. */
-    TestServer expireStickiness() {
+    public TestServer expireStickiness() {
         return step(new Input.LeaderSilent());
     }
 
     /** Lets the full randomized election timeout pass. */
-    TestServer timeOut() {
+    public TestServer timeOut() {
         return expireStickiness().step(new Input.ElectionElapsed());
     }
 
-    TestServer propose(int... sizes) {
+    public TestServer propose(int... sizes) {
         return step(new Input.Propose(1, Sizes.of(sizes)));
     }
 
     /** Requests the change from the current configuration to {@code next}, with ticket 7. */
-    TestServer change(Members next) {
+    public TestServer change(Members next) {
         return step(new Input.ChangeMembers(7, members(), next));
     }
 
-    TestServer clearOutputs() {
+    public TestServer clearOutputs() {
         outputs.clear();
         return this;
     }
@@ -295,7 +295,7 @@ final class TestServer {
     // Ways to reach a role through the protocol.
 
     /** Times out and wins the pre-vote, becoming a candidate whose vote is durable. */
-    TestServer campaign() {
+    public TestServer campaign() {
         timeOut();
         long term = status().currentTerm() + 1;
         for (ServerId peer : peers()) {
@@ -310,7 +310,7 @@ final class TestServer {
     }
 
     /** Campaigns and wins, becoming a leader whose no-op is not durable yet. */
-    TestServer lead() {
+    public TestServer lead() {
         campaign();
         for (ServerId peer : peers()) {
             if (status().role() == Standing.CANDIDATE) {
@@ -322,7 +322,7 @@ final class TestServer {
     }
 
     /** Becomes a leader whose no-op is durable everywhere and committed. */
-    TestServer leadAndCommit() {
+    public TestServer leadAndCommit() {
         lead().persist();
         for (ServerId peer : peers()) {
             acknowledge(peer, log().last());
@@ -332,7 +332,7 @@ final class TestServer {
     }
 
     /** Receives a heartbeat from {@code leader} in {@code term}, and makes that term durable. */
-    TestServer follow(ServerId leader, long term) {
+    public TestServer follow(ServerId leader, long term) {
         receive(leader, new Message.Heartbeat(term, 0, 0, 1));
         while (!pendingHardStates.isEmpty()) {
             persistHardState();
@@ -340,7 +340,7 @@ final class TestServer {
         return clearOutputs();
     }
 
-    TestServer acknowledge(ServerId peer, long matchIndex) {
+    public TestServer acknowledge(ServerId peer, long matchIndex) {
         return receive(peer, new Message.AppendAccepted(term(), matchIndex));
     }
 
@@ -350,41 +350,41 @@ final class TestServer {
         return raft.status().self();
     }
 
-    Raft raft() {
+    public Raft raft() {
         return raft;
     }
 
     /** The configuration in effect. */
-    Members members() {
+    public Members members() {
         return raft.members();
     }
 
-    Status status() {
+    public Status status() {
         return raft.status();
     }
 
-    long term() {
+    public long term() {
         return status().currentTerm();
     }
 
-    Standing role() {
+    public Standing role() {
         return status().role();
     }
 
     /** The log including pending writes; {@link #durableLog} has only the durable ones. */
-    Entries log() {
+    public Entries log() {
         return log.entries();
     }
 
-    Entries durableLog() {
+    public Entries durableLog() {
         return disk.log.entries();
     }
 
-    HardState durableHardState() {
+    public HardState durableHardState() {
         return disk.hardState;
     }
 
-    List<ServerId> peers() {
+    public List<ServerId> peers() {
         List<ServerId> peers = new ArrayList<>(members().all());
         peers.remove(self());
         return peers;
@@ -394,42 +394,42 @@ final class TestServer {
         return !pendingHardStates.isEmpty();
     }
 
-    boolean hasUnsavedLog() {
+    public boolean hasUnsavedLog() {
         return !pendingAppends.isEmpty();
     }
 
     // Outputs since they were last cleared.
 
-    List<Output> outputs() {
+    public List<Output> outputs() {
         return List.copyOf(outputs);
     }
 
-    <T extends Output> List<T> outputs(Class<T> type) {
+    public <T extends Output> List<T> outputs(Class<T> type) {
         return outputs.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /** All messages sent, to any server. */
-    List<Message> sent() {
+    public List<Message> sent() {
         return outputs(Output.Send.class).stream().map(Output.Send::message).toList();
     }
 
-    <T extends Message> List<T> sent(Class<T> type) {
+    public <T extends Message> List<T> sent(Class<T> type) {
         return sent().stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    List<Message> sentTo(ServerId to) {
+    public List<Message> sentTo(ServerId to) {
         return outputs(Output.Send.class).stream()
                 .filter(send -> send.to().equals(to))
                 .map(Output.Send::message)
                 .toList();
     }
 
-    <T extends Message> List<T> sentTo(ServerId to, Class<T> type) {
+    public <T extends Message> List<T> sentTo(ServerId to, Class<T> type) {
         return sentTo(to).stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /** The only message of this type sent to any server. */
-    <T extends Message> T only(Class<T> type) {
+    public <T extends Message> T only(Class<T> type) {
         List<T> found = sent(type);
         Check.that(
                 found.size() == 1, "expected one " + type.getSimpleName() + ", but sent " + sent());
@@ -437,7 +437,7 @@ final class TestServer {
     }
 
     /** The newest message of this type to {@code to}. */
-    <T extends Message> T last(ServerId to, Class<T> type) {
+    public <T extends Message> T last(ServerId to, Class<T> type) {
         List<T> found = sentTo(to, type);
         Check.that(
                 !found.isEmpty(),
@@ -445,7 +445,7 @@ final class TestServer {
         return found.getLast();
     }
 
-    @Nullable ServerId leader() {
+    public @Nullable ServerId leader() {
         return status().leader();
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.driver;
 
-import io.jangada.node.internal.apply.LocalStateLoader;
 import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.membership.MembershipTracker;

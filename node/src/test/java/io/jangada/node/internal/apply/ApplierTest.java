@@ -2,7 +2,6 @@ package io.jangada.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Counter;
 import io.jangada.node.Image;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
@@ -19,6 +18,7 @@ import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.Payload;
+import io.jangada.node.support.Counter;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

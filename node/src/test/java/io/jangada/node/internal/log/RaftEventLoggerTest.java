@@ -3,7 +3,6 @@ package io.jangada.node.internal.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Config;
-import io.jangada.node.Counter;
 import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
@@ -14,6 +13,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.support.Counter;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

@@ -1,12 +1,12 @@
 package io.jangada.node.internal.proposal;
 
-import static io.jangada.node.VirtualCluster.MILLISECOND;
+import static io.jangada.node.support.VirtualCluster.MILLISECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Outcome;
-import io.jangada.node.VirtualCluster;
-import io.jangada.node.VirtualCluster.VirtualMember;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;
 

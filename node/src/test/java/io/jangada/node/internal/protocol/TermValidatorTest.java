@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
-import io.jangada.node.VirtualCluster;
-import io.jangada.node.VirtualCluster.VirtualMember;
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
-import io.jangada.node.HeapDisk;
 import io.jangada.node.Transport;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Journal;
@@ -14,6 +13,7 @@ import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.QuietListener;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.support.HeapDisk;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;

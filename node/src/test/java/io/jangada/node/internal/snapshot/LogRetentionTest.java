@@ -2,10 +2,10 @@ package io.jangada.node.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Counter;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.apply.SnapshotTrigger;
+import io.jangada.node.support.Counter;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,6 @@ package io.jangada.node.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.HeapDisk;
 import io.jangada.node.Image;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
@@ -15,6 +14,7 @@ import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.QuietListener;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.support.HeapDisk;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Members;

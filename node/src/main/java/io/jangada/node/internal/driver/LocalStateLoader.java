@@ -1,0 +1,114 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.Readiness;
+import io.jangada.node.Readiness.Cause;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.LongConsumer;
+
+/**
+ * Brings a member that has restarted without a quorum back to the state that it had before, on
+ * request. Its snapshot or durable state machine may lack most of the log, so it applies the log up
+ * to the {@link CommitHint}. The driver calls {@link #update}; any thread may call the rest.
+ */
+public final class LocalStateLoader {
+    private static final long UNDECIDED = Long.MAX_VALUE;
+    private static final long IMPOSSIBLE = -1;
+
+    private final Applier<?> applier;
+
+    /** Null until the file is read, and {@link LogPosition#START} if it gave no hint. */
+    private volatile @Nullable LogPosition hintAtStart;
+
+    private volatile boolean requested;
+    private volatile long targetIndex = UNDECIDED;
+    private volatile LogPosition committed = LogPosition.START;
+    private volatile @Nullable Runnable onCommit;
+
+    public LocalStateLoader(Applier<?> applier) {
+        this.applier = applier;
+    }
+
+    public void onHintRead(@Nullable LogPosition hint) {
+        hintAtStart = hint == null ? LogPosition.START : hint;
+    }
+
+    /** The last entry that is both committed and durable here: the hint for the next start. */
+    public LogPosition committed() {
+        return committed;
+    }
+
+    public void wakeOnCommit(@Nullable Runnable wake) {
+        onCommit = wake;
+    }
+
+    /**
+     * Called after each turn. {@code commit} passes an index to {@link Raft#restoreCommitIndex}.
+     */
+    public void update(Raft raft, LongConsumer commit) {
+        Status status = raft.status();
+        long index = Math.min(status.commitIndex(), status.durableIndex());
+        if (index > committed.index() && index >= status.snapshotIndex()) {
+            committed = new LogPosition(index, raft.term(index));
+            Runnable wake = onCommit;
+            if (wake != null) {
+                wake.run();
+            }
+        }
+        LogPosition hint = hintAtStart;
+        if (requested && hint != null && status.leader() == null) {
+            requested = false;
+            long target = findTarget(raft, status, hint);
+            if (target > status.commitIndex()) {
+                commit.accept(target);
+            }
+            targetIndex = raft.status().commitIndex() >= target ? target : IMPOSSIBLE;
+        }
+    }
+
+    private long findTarget(Raft raft, Status status, LogPosition hint) {
+        Position machine = applier.stored();
+        if (!contains(raft, status, machine.index(), machine.term())) {
+            return IMPOSSIBLE;
+        }
+        long stored = Math.max(status.snapshotIndex(), machine.index());
+        long target = Math.max(status.commitIndex(), stored);
+        if (hint.index() > 0 && contains(raft, status, hint.index(), hint.term())) {
+            return Math.max(target, hint.index());
+        }
+        // Without a hint, only a state with the whole log is known not to be half loaded. Entries
+        // that a leader has committed since the start may be the beginning of a catch-up.
+        return stored > 0 && stored == status.lastLogIndex() ? stored : IMPOSSIBLE;
+    }
+
+    /** An equal term proves that all earlier entries are equal too (Raft thesis §3.5). */
+    private static boolean contains(Raft raft, Status status, long index, long term) {
+        return index <= status.snapshotIndex()
+                || (index <= status.lastLogIndex() && raft.term(index) == term);
+    }
+
+    /** Starts the loading unless it is under way, and returns its state. */
+    public Readiness load() {
+        long target = targetIndex;
+        long applied = applier.lastApplied();
+        if (target == UNDECIDED || target == IMPOSSIBLE) {
+            requested = true; // A repair may have made it possible.
+        }
+        if (target == IMPOSSIBLE) {
+            return Readiness.notReady(
+                    Cause.UNVERIFIED,
+                    "this member cannot tell from its own data directory which entries are"
+                            + " committed, so its state may be empty or incomplete");
+        }
+        return applied >= target
+                ? Readiness.READY
+                : Readiness.notReady(
+                        Cause.CATCHING_UP, "applied its own log up to entry " + applied);
+    }
+}

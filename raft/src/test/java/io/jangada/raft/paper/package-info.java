@@ -1,0 +1,5 @@
+/** One test for each sentence of the protocol. */
+@NullMarked
+package io.jangada.raft.paper;
+
+import org.jspecify.annotations.NullMarked;
