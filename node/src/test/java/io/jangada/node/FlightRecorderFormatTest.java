@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** Parses a real flight recorder file with the field tables of {@code DESIGN.md}. */
+/** Parses a real flight recorder file with the field tables of {@code FORMATS.md}. */
 class FlightRecorderFormatTest {
     private static final int FILE_BYTES = 1 << 16;
     private static final ServerId SELF = new ServerId(7);
@@ -130,7 +130,7 @@ class FlightRecorderFormatTest {
     /** Consumes the fields that the table under {@code heading} lists. */
     private static ParsedTable parse(String heading, ByteBuffer source) throws IOException {
         List<String> rows =
-                Files.readAllLines(Path.of("DESIGN.md")).stream()
+                Files.readAllLines(Path.of("FORMATS.md")).stream()
                         .dropWhile(line -> !line.equals("### " + heading))
                         .dropWhile(line -> !line.startsWith("|---"))
                         .skip(1)

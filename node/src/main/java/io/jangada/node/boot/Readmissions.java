@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * could lead stops hearing the replaced directory before the change commits.
  *
  * <p>A configuration without re-admissions has no such prefix. One with them needs cluster version
- * 2. node/DESIGN.md has the format.
+ * 2. node/FORMATS.md has the format.
  */
 public final class Readmissions {
     private Readmissions() {}

@@ -1,6 +1,6 @@
 /**
  * A member's durable state: the write-ahead log, the term and vote, the identity, and the snapshot
- * files. {@code node/DESIGN.md} describes the formats and the recovery rules.
+ * files. {@code node/FORMATS.md} describes the formats.
  *
  * <p>Start with {@link io.jangada.node.storage.Disk} (the file system interface), {@link
  * io.jangada.node.storage.Journal} (the write-ahead log that the driver uses) and {@link

@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks the storage format versions and type numbers in {@code node/DESIGN.md} against the
+ * Checks the storage format versions and type numbers in {@code node/FORMATS.md} against the
  * encoders.
  */
 final class StorageDesignPageTest {
@@ -93,7 +93,7 @@ final class StorageDesignPageTest {
      * header}.
      */
     private static List<List<String>> table(String header, int columns) throws IOException {
-        return Files.readAllLines(Path.of("DESIGN.md")).stream()
+        return Files.readAllLines(Path.of("FORMATS.md")).stream()
                 .dropWhile(line -> !line.startsWith(header))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))

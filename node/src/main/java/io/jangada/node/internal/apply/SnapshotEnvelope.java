@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 /**
  * Wraps a state machine's snapshot with the member's own replicated state: the snapshot counters,
  * the deduplication table and the {@link NodeState}. The header has format 1, which release 0.4.0
- * reads, at {@link ClusterVersion#INITIAL}, and format 2 above it. {@code node/DESIGN.md} describes
- * both.
+ * reads, at {@link ClusterVersion#INITIAL}, and format 2 above it. {@code node/FORMATS.md}
+ * describes both.
  */
 public final class SnapshotEnvelope {
     private static final byte PLAIN_FORMAT = 1;

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 /**
  * The file that names a committed entry of this member's log. It is overwritten in place and never
  * fsynced, because an older value is still true, and a member that finds a leader needs none. So no
- * failure of this file stops the member. node/DESIGN.md has the format. One thread at a time.
+ * failure of this file stops the member. node/FORMATS.md has the format. One thread at a time.
  */
 public final class CommitHint {
     public static final String FILE = "commit";

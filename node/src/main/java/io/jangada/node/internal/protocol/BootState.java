@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The contents of the file {@code boots}; node/DESIGN.md has the format. Immutable.
+ * The contents of the file {@code boots}; node/FORMATS.md has the format. Immutable.
  *
  * @param clusterId the cluster that all but the history refers to
  * @param readmission the number of the last re-admission that this directory took; 0 if none

@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The snapshot format of a {@link SessionTable}, which {@code node/DESIGN.md} describes. */
+/** The snapshot format of a {@link SessionTable}, which {@code node/FORMATS.md} describes. */
 final class SessionSnapshot {
     private static final int SESSION_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
     private static final int REQUEST_BYTES = 3 * Long.BYTES + 1 + Integer.BYTES;

@@ -14,7 +14,7 @@ import java.util.Objects;
 
 /**
  * What a client does with a session. It takes the place of the command in a proposal whose id is
- * marked, so it is forwarded, fragmented and deduplicated like any other. {@code node/DESIGN.md}
+ * marked, so it is forwarded, fragmented and deduplicated like any other. {@code node/FORMATS.md}
  * has the format.
  */
 public sealed interface SessionCommand {
