@@ -12,7 +12,7 @@
  * Sending never blocks: a frame that does not fit into its queue is dropped, and Raft retransmits
  * what it needs.
  *
- * <p>{@code transport/DESIGN.md} describes the classes, the handshake and the wire format.
+ * <p>{@code transport/DESIGN.md} describes the handshake and the wire format.
  */
 @NullMarked
 package io.jangada.transport;

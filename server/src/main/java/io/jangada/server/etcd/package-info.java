@@ -12,7 +12,7 @@
  * <p>In {@link io.jangada.server.etcd.state}, {@code Replica} is the services' access to the
  * replicated database, and {@code EtcdError} lists etcd's errors.
  *
- * <p>The module's DESIGN.md follows a call from the socket to its response.
+ * <p>ARCHITECTURE.md follows a call from the socket to its response.
  */
 @NullMarked
 package io.jangada.server.etcd;
