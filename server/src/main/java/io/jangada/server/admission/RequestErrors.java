@@ -9,7 +9,7 @@ public final class RequestErrors {
             Status.DEADLINE_EXCEEDED.withDescription("the client has stopped sending its request");
 
     /** The queue is full, or the deadline leaves no more time to wait. Clients match the text. */
-    public static final Status NO_MEMORY = EtcdError.TOO_MANY_REQUESTS.exception().getStatus();
+    public static final Status NO_MEMORY = EtcdError.TOO_MANY_REQUESTS.status();
 
     /**
      * The same for a stream of requests. After any other code, etcd's clients drop its watchers.

@@ -65,9 +65,6 @@ public final class BboltFormat {
     /** The used part of a meta page, including the page header. */
     public static final int META_BYTES = 80;
 
-    /** The freelist page ID of a file whose free pages are found by a scan, as etcd's are. */
-    public static final long NO_FREELIST = -1;
-
     private static final long FNV_OFFSET_BASIS = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 

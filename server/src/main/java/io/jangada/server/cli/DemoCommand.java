@@ -152,7 +152,7 @@ public final class DemoCommand implements Callable<Integer> {
         boolean noticePrinted = false;
         while (!members.stream().allMatch(DemoMember::isHealthy)) {
             for (DemoMember member : members) {
-                if (!member.isAlive() && stopping.getCount() > 0) {
+                if (!member.process().isAlive() && stopping.getCount() > 0) {
                     throw new StartupException(
                             member.name() + " did not start: " + member.lastLogLine());
                 }
@@ -175,13 +175,12 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void printInstructions(List<DemoMember.Plan> plans, List<DemoMember> members) {
         System.out.println("ready");
-        for (int i = 0; i < plans.size(); i++) {
-            DemoMember member = members.get(i);
+        for (DemoMember member : members) {
             System.out.printf(
                     "  %s  %s  process %d%s%n",
                     member.name(),
-                    plans.get(i).clientUrl(),
-                    member.pid(),
+                    member.plan().clientUrl(),
+                    member.process().pid(),
                     member.isLeader() ? "  leader" : "");
         }
         String all =
@@ -208,7 +207,7 @@ public final class DemoCommand implements Callable<Integer> {
                         System.out.printf(
                                 "%s (process %d) exited with status %d; the other members keep"
                                         + " running%n",
-                                member.name(), member.pid(), status);
+                                member.name(), member.process().pid(), status);
                     }
                 })
                 .exceptionally(_ -> null);

@@ -4,7 +4,6 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.memory.HeapSizing;
 import io.jangada.server.memory.MemoryBudget;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -23,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * One member process of the demo cluster. Its standard input is a pipe from the demo process.
  * However the demo process ends, the pipe closes and the member shuts down gracefully.
  */
-final class DemoMember {
+record DemoMember(Plan plan, Process process) {
     private static final int HTTP_TIMEOUT_MILLIS = 1000;
     private static final long STOP_TIMEOUT_SECONDS = 15;
 
@@ -32,18 +31,6 @@ final class DemoMember {
 
     /** Given by name, because that class depends on the commands. */
     private static final String MAIN_CLASS = "io.jangada.server.Main";
-
-    private final String name;
-    private final int port;
-    private final Path home;
-    private final Process process;
-
-    private DemoMember(String name, int port, Path home, Process process) {
-        this.name = name;
-        this.port = port;
-        this.home = home;
-        this.process = process;
-    }
 
     /** The settings of a member whose process has not been started yet. */
     record Plan(String name, int port, Path home) {
@@ -83,7 +70,7 @@ final class DemoMember {
             // The user's ETCD_* variables are meant for a real member.
             builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
             try {
-                return new DemoMember(name, port, home, builder.start());
+                return new DemoMember(this, builder.start());
             } catch (IOException failed) {
                 throw new StartupException(name + " cannot be started", failed);
             }
@@ -129,20 +116,12 @@ final class DemoMember {
     }
 
     String name() {
-        return name;
-    }
-
-    long pid() {
-        return process.pid();
+        return plan.name();
     }
 
     /** Completes with the exit status when the process exits. */
     CompletableFuture<Integer> onExit() {
         return process.onExit().thenApply(Process::exitValue);
-    }
-
-    boolean isAlive() {
-        return process.isAlive();
     }
 
     /** Whether the member serves linearizable reads, which implies that it knows a leader. */
@@ -157,7 +136,7 @@ final class DemoMember {
     /** Returns the body of a GET response, or an empty string if the request fails. */
     private String get(String path) {
         try {
-            URI uri = URI.create("http://127.0.0.1:" + port + path);
+            URI uri = URI.create(plan.clientUrl() + path);
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
             connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
             connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
@@ -171,9 +150,9 @@ final class DemoMember {
 
     /** Returns the last line of the member's log, for an error message. */
     String lastLogLine() {
-        File log = home.resolve(name + ".log").toFile();
+        Path log = plan.log();
         try {
-            List<String> lines = Files.readAllLines(log.toPath());
+            List<String> lines = Files.readAllLines(log);
             return lines.isEmpty() ? "see " + log : lines.getLast();
         } catch (IOException unreadable) {
             return "see " + log;

@@ -18,10 +18,8 @@ import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -91,12 +89,6 @@ public final class SnapshotCommand implements Callable<Integer> {
                 hidden = true)
         @SuppressWarnings("UnusedVariable")
         private boolean ignoredSwitch;
-
-        /** As in etcdutl, the last of two occurrences of a flag counts. */
-        @Spec(Spec.Target.MIXEE)
-        void allowRepeatedFlags(CommandSpec command) {
-            command.parser().overwrittenOptionsAllowed(true);
-        }
 
         Path file(String command) throws StartupException {
             for (String argument : arguments) {
@@ -362,19 +354,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                     cluster.isEmpty()
                             ? new InitialCluster(new TreeMap<>(Map.of(member, own)), seed)
                             : InitialCluster.parse("initial-cluster", cluster, seed);
-            List<MemberUrl> listed = members.peerUrls().get(member);
-            if (listed == null) {
-                throw new StartupException(
-                        "--initial-cluster "
-                                + members
-                                + " does not contain this member's name, "
-                                + member);
-            }
-            if (!listed.equals(members.canonicalUrls(member, own))) {
-                throw new StartupException(
-                        "--initial-cluster has %s for %s, but --initial-advertise-peer-urls is %s"
-                                .formatted(MemberUrl.join(listed), member, MemberUrl.join(own)));
-            }
+            members.requireMember(member, members.canonicalUrls(member, own));
             return members;
         }
 

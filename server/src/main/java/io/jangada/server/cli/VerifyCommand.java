@@ -1,5 +1,8 @@
 package io.jangada.server.cli;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+
 import io.jangada.database.EngineInspection;
 import io.jangada.embedded.internal.offline.ReportText;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
@@ -24,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 
 /** {@code jangada verify DIR...}: checks the data directories of stopped members for corruption. */
 @Command(
@@ -69,7 +71,7 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
         int status = 0;
-        List<String> objects = new ArrayList<>();
+        JsonArray objects = new JsonArray();
         for (Path directory : directories) {
             try {
                 ServerVerifier.Report report = new ServerVerifier(directory, withBlackBox).report();
@@ -85,7 +87,7 @@ public final class VerifyCommand implements Callable<Integer> {
             }
         }
         if (format.equals("json")) {
-            out.println("[" + String.join(",", objects) + "]");
+            out.println(objects);
         }
         out.flush();
         return status;
@@ -190,76 +192,57 @@ public final class VerifyCommand implements Callable<Integer> {
         return String.join(" ", texts);
     }
 
-    private static String json(ServerVerifier.Report report) {
+    private static JsonObject json(ServerVerifier.Report report) {
         Map<String, String> summary = summary(report);
         Inspection storage = report.directory().storage();
-        String findings =
-                report.directory().findings().stream()
-                        .map(finding -> json(finding, report.directory()))
-                        .collect(Collectors.joining(",", "[", "]"));
-        StringBuilder text = new StringBuilder("{");
-        text.append("\"directory\":").append(quote(report.directory().path().toString()));
-        text.append(",\"damaged\":").append(!report.directory().isSound());
-        text.append(",\"starts\":").append(report.directory().canStart());
+        JsonObject json = new JsonObject();
+        json.addProperty("directory", report.directory().path().toString());
+        json.addProperty("damaged", !report.directory().isSound());
+        json.addProperty("starts", report.directory().canStart());
         Entries log = storage.log();
         if (log != null) {
-            text.append(",\"first_index\":").append(log.first());
-            text.append(",\"last_index\":").append(log.last());
-            text.append(",\"entries\":").append(log.count());
+            json.addProperty("first_index", log.first());
+            json.addProperty("last_index", log.last());
+            json.addProperty("entries", log.count());
         }
         Inspection.Place usable = storage.usable();
         if (usable != null) {
-            text.append(",\"usable_index\":").append(usable.index());
-            text.append(",\"usable_term\":").append(usable.term());
+            json.addProperty("usable_index", usable.index());
+            json.addProperty("usable_term", usable.term());
         }
         if (!storage.snapshots().isEmpty()) {
             Manifest newest = storage.snapshots().getLast();
-            text.append(",\"snapshot_index\":").append(newest.index());
+            json.addProperty("snapshot_index", newest.index());
         }
-        text.append(",\"bytes\":").append(storage.bytes());
+        json.addProperty("bytes", storage.bytes());
         EngineInspection store = report.store().contents();
         if (store != null) {
-            text.append(",\"store_index\":").append(store.position().index());
-            text.append(",\"store_revision\":").append(store.revision());
-            text.append(",\"store_keys\":").append(store.keys());
+            json.addProperty("store_index", store.position().index());
+            json.addProperty("store_revision", store.revision());
+            json.addProperty("store_keys", store.keys());
         }
         summary.remove("bytes");
         summary.remove("starts");
-        text.append(",\"facts\":{");
-        text.append(
-                summary.entrySet().stream()
-                        .map(fact -> quote(fact.getKey()) + ":" + quote(fact.getValue()))
-                        .collect(Collectors.joining(",")));
-        return text.append("},\"findings\":").append(findings).append('}').toString();
+        JsonObject facts = new JsonObject();
+        summary.forEach(facts::addProperty);
+        json.add("facts", facts);
+        json.add("findings", findings(report.directory()));
+        return json;
     }
 
-    private static String json(Finding finding, VerifiedDirectory directory) {
-        RecoveryAdvice advice =
-                RecoveryAdvice.of(finding, directory.path(), directory.isOnlyMember());
-        return "{\"what\":%s,\"damage\":%b,\"effect\":%s,\"then\":%s,\"do\":%s}"
-                .formatted(
-                        quote(finding.what()),
-                        finding.isCorruption(),
-                        quote(finding.effect().toString()),
-                        quote(advice.atNextStart()),
-                        quote(advice.action()));
-    }
-
-    static String quote(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> quoted.append('\\').append(c);
-                default -> {
-                    if (c < ' ') {
-                        quoted.append("\\u%04x".formatted((int) c));
-                    } else {
-                        quoted.append(c);
-                    }
-                }
-            }
+    private static JsonArray findings(VerifiedDirectory directory) {
+        JsonArray findings = new JsonArray();
+        for (Finding finding : directory.findings()) {
+            RecoveryAdvice advice =
+                    RecoveryAdvice.of(finding, directory.path(), directory.isOnlyMember());
+            JsonObject json = new JsonObject();
+            json.addProperty("what", finding.what());
+            json.addProperty("damage", finding.isCorruption());
+            json.addProperty("effect", finding.effect().toString());
+            json.addProperty("then", advice.atNextStart());
+            json.addProperty("do", advice.action());
+            findings.add(json);
         }
-        return quoted.append('"').toString();
+        return findings;
     }
 }

@@ -70,6 +70,20 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> peerUrls, String
         return same ? listed : urls;
     }
 
+    /** Throws unless the member {@code name} is listed with exactly these peer URLs. */
+    public void requireMember(String name, List<MemberUrl> urls) throws StartupException {
+        List<MemberUrl> listed = peerUrls.get(name);
+        if (listed == null) {
+            throw new StartupException(
+                    "--initial-cluster " + this + " does not contain this member's name, " + name);
+        }
+        if (!listed.equals(urls)) {
+            throw new StartupException(
+                    "--initial-cluster has %s for %s, but --initial-advertise-peer-urls is %s"
+                            .formatted(MemberUrl.join(listed), name, MemberUrl.join(urls)));
+        }
+    }
+
     /**
      * Returns the same members with the IDs of a cluster that is restored from the backup with
      * {@code digest}. Returns this cluster if the digest is empty.

@@ -76,11 +76,6 @@ public record MemberUrl(String text, Address address) {
         return resolved;
     }
 
-    /** The address for connecting to a peer. Its host is resolved at each attempt. */
-    public Address peerAddress() {
-        return address;
-    }
-
     /** Resolves the URLs to the addresses that their hosts have now. */
     static Set<Address> resolveAll(List<MemberUrl> urls) {
         return urls.stream().map(url -> url.address.resolved()).collect(Collectors.toSet());

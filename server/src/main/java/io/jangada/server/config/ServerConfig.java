@@ -217,23 +217,7 @@ public record ServerConfig(
         if (existing && hasMember) {
             return; // The data directory overrides the --initial-* flags.
         }
-        List<MemberUrl> initial = cluster.peerUrls().get(name);
-        if (initial == null) {
-            throw new StartupException(
-                    "--initial-cluster "
-                            + cluster
-                            + " does not contain this member's name, "
-                            + name);
-        }
-        if (!initial.equals(advertisePeerUrls)) {
-            throw new StartupException(
-                    "--initial-cluster has "
-                            + MemberUrl.join(initial)
-                            + " for "
-                            + name
-                            + ", but --initial-advertise-peer-urls is "
-                            + MemberUrl.join(advertisePeerUrls));
-        }
+        cluster.requireMember(name, advertisePeerUrls);
     }
 
     /**

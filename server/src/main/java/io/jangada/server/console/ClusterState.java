@@ -66,11 +66,11 @@ record ClusterState(
             DurationHistogram.Totals requestLatency,
             DurationHistogram.Totals fsyncLatency) {}
 
-    /** A {@link Timeline.Event}, with the name of its member. */
+    /** A {@link ClusterEventHistory.Event}, with the name of its member. */
     record Event(
             long sequence,
             long timeMillis,
-            Timeline.Kind kind,
+            ClusterEventHistory.Kind kind,
             String member,
             String name,
             long number) {}

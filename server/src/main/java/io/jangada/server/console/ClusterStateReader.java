@@ -10,7 +10,6 @@ import io.jangada.node.VersionSupport;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.Services;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.MemberView;
@@ -45,7 +44,7 @@ public final class ClusterStateReader {
      */
     public record Sources(
             PeerReports peers,
-            Timeline timeline,
+            ClusterEventHistory timeline,
             DurationHistogram fsyncLatency,
             Function<ServerId, String> names,
             Supplier<AuthStore> auth) {}
@@ -79,8 +78,7 @@ public final class ClusterStateReader {
                 System.currentTimeMillis(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - round.startNanos()),
                 gatewayEnabled,
-                CallerAccess.of(
-                        AuthenticationInterceptor.callerOrNull(call), sources.auth().get().state()),
+                CallerAccess.of(call.callerOrNull(), sources.auth().get().state()),
                 members(round.reports()),
                 new ClusterState.StoreSummary(
                         store.revision(),
@@ -135,7 +133,7 @@ public final class ClusterStateReader {
                 sources.fsyncLatency().totals());
     }
 
-    private ClusterState.Event withName(Timeline.Event event) {
+    private ClusterState.Event withName(ClusterEventHistory.Event event) {
         return new ClusterState.Event(
                 event.sequence(),
                 event.timeMillis(),

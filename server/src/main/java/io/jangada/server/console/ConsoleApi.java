@@ -62,7 +62,7 @@ public final class ConsoleApi {
                 ConsoleRoutes.API_PATH + "state",
                 services.intercept(ownCall("state", state::read)));
         if (gatewayEnabled) {
-            KeyPager pager = new KeyPager(services.executor(), services.guard());
+            KeyPager pager = new KeyPager(services.executor());
             methods.put(
                     ConsoleRoutes.API_PATH + "keys",
                     services.intercept(ownCall("keys", pager::read)));

@@ -14,8 +14,6 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
@@ -42,7 +40,6 @@ final class KeyPager {
     private static final int NO_FOLDERS = Integer.MAX_VALUE;
 
     private final RequestExecutor executor;
-    private final Guard guard;
 
     /**
      * @param next the key at which the next page starts; null on the last page
@@ -52,9 +49,8 @@ final class KeyPager {
     /** A key, or a folder. A folder has only a name, which ends with a slash. */
     record Entry(String key, boolean folder, long version, long modRevision, long lease) {}
 
-    KeyPager(RequestExecutor executor, Guard guard) {
+    KeyPager(RequestExecutor executor) {
         this.executor = executor;
-        this.guard = guard;
     }
 
     void read(Struct request, StreamObserver<Struct> out) {
@@ -72,7 +68,7 @@ final class KeyPager {
         int foldersAfter =
                 folders == null ? NO_FOLDERS : Math.max(0, (int) folders.getNumberValue());
         CallContext call = CallContext.current();
-        Caller caller = AuthenticationInterceptor.caller(call);
+        Caller caller = call.caller();
         executor.startRead(
                 call,
                 /* cheap= */ false,
@@ -91,7 +87,7 @@ final class KeyPager {
 
     private KeyPage page(Caller caller, Span span, int foldersAfter) {
         Store store = executor.replica().store();
-        Refusal denied = guard.checkOperation(caller, Range.of(span), store);
+        Refusal denied = executor.guard().checkOperation(caller, Range.of(span), store);
         if (denied != null) {
             throw EtcdError.of(denied).exception();
         }

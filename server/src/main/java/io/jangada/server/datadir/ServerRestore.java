@@ -14,7 +14,6 @@ import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
 import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.InitialCluster;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ServerStateMachine;
 
@@ -50,17 +49,6 @@ public record ServerRestore(
         int clusterVersion)
         implements BackupRestorer.Target<StartupException> {
     private static final int DIGEST_BYTES = 8;
-
-    /** Restores the member that {@code config} describes. */
-    public ServerRestore(ServerConfig config, RestoreSource backup, long revisionBump) {
-        this(
-                config.dataDir(),
-                config.cluster(),
-                config.name(),
-                backup,
-                revisionBump,
-                config.maxClusterVersion());
-    }
 
     /** Restores the backup, and reports the number of bytes read so far to {@code onProgress}. */
     public ClusterRecord run(LongConsumer onProgress) throws StartupException {

@@ -5,24 +5,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Guard;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.server.etcd.auth.AuthService;
-import io.jangada.server.etcd.cluster.ClusterService;
-import io.jangada.server.etcd.cluster.MemberChangeExecutor;
-import io.jangada.server.etcd.cluster.ReadmissionService;
-import io.jangada.server.etcd.kv.KvService;
+import io.jangada.server.config.SecurityConfig;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.kv.NestedTxnParser;
-import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
-import io.jangada.server.etcd.lease.LeaseService;
-import io.jangada.server.etcd.lock.ElectionService;
-import io.jangada.server.etcd.lock.LockClaims;
-import io.jangada.server.etcd.lock.LockService;
-import io.jangada.server.etcd.maintenance.BackupSettings;
-import io.jangada.server.etcd.maintenance.HealthService;
-import io.jangada.server.etcd.maintenance.MaintenanceService;
 import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.AdminBarrier;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
@@ -32,161 +18,80 @@ import io.jangada.server.etcd.rpc.ReadinessGate;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequireLeaderGate;
 import io.jangada.server.etcd.rpc.RootGate;
-import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
 import io.jangada.server.etcd.rpc.StatusLoginGate;
 import io.jangada.server.etcd.rpc.StreamBackpressure;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
-import io.jangada.server.etcd.session.SessionService;
 import io.jangada.server.etcd.state.AuthTokens;
-import io.jangada.server.etcd.state.CompactionProgress;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.watch.WatchDispatcher;
-import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.StateMemory;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Assembles a member's gRPC services and their interceptors. */
+/** A member's gRPC services behind their interceptors. */
 public final class Services {
-    /**
-     * The settings for authentication and authorization.
-     *
-     * @param auth supplies the current users and roles
-     * @param bcryptCost the cost factor for hashing passwords
-     * @param certificates whether the common name of a client's certificate is its user name
-     * @param strict whether only root may make calls until authentication is enabled
-     * @param statusRequiresLogin whether only users get the status, the member list and the alarms
-     * @param rate the rate limit per user on this member
-     */
-    public record AuthSettings(
-            Supplier<AuthStore> auth,
-            AuthTokens tokens,
-            int bcryptCost,
-            boolean certificates,
-            boolean strict,
-            boolean statusRequiresLogin,
-            UserRateLimiter.Rate rate) {}
 
     private final List<ServerServiceDefinition> definitions;
     private final GrpcMetricsInterceptor callCounter;
     private final List<ServerInterceptor> interceptors;
     private final RequestExecutor executor;
-    private final Guard guard;
     private final ReadinessGate readinessGate;
 
-    private Services(
-            List<ServerServiceDefinition> definitions,
-            GrpcMetricsInterceptor callCounter,
-            List<ServerInterceptor> interceptors,
+    public Services(
+            ServerConfig config,
             RequestExecutor executor,
-            Guard guard,
-            ReadinessGate readinessGate) {
-        this.readinessGate = readinessGate;
-        this.interceptors = interceptors;
-        this.executor = executor;
-        this.guard = guard;
-        this.definitions = definitions;
-        this.callCounter = callCounter;
-    }
-
-    /**
-     * Creates the services for {@code replica}.
-     *
-     * @param timed whether to record call durations in the metrics
-     */
-    public static Services of(
-            Replica replica,
-            MemoryBudget budget,
-            MemoryAccount memory,
-            StateMemory state,
-            CompactionProgress compactions,
-            MemberChangeExecutor reconfiguring,
-            BootGuard bootGuard,
-            Limits limits,
-            HealthService health,
-            WatchDispatcher watching,
-            LeaseRenewalBatcher leasing,
-            AuthSettings users,
-            ServiceLimits bounds,
-            BackupSettings backups,
-            boolean timed) {
-        Guard guard = new Guard(users.auth());
-        RequestExecutor calls = new RequestExecutor(replica, limits, guard, budget, memory, state);
-
-        LockClaims claims = new LockClaims(replica);
-        ClusterService cluster = new ClusterService(calls, reconfiguring);
-        List<BindableService> built =
-                List.of(
-                        new KvService(calls, guard, compactions),
-                        new MaintenanceService(calls, guard, backups).withBackupFormats(),
-                        cluster,
-                        new ReadmissionService(calls, cluster, bootGuard),
-                        new WatchService(calls, watching, bounds, guard),
-                        new LeaseService(calls, leasing, guard),
-                        new LockService(calls, watching, claims),
-                        new ElectionService(calls, watching, claims, guard),
-                        new AuthService(calls, users.auth(), users.tokens(), users.bcryptCost()),
-                        new SessionService(calls),
-                        health);
+            Supplier<AuthStore> auth,
+            AuthTokens tokens,
+            List<BindableService> services) {
         List<ServerServiceDefinition> bound =
-                new ArrayList<>(built.stream().map(BindableService::bindService).toList());
+                new ArrayList<>(services.stream().map(BindableService::bindService).toList());
         bound.addAll(ReflectionService.of(bound));
-        GrpcMetricsInterceptor counter =
+        this.executor = executor;
+        callCounter =
                 new GrpcMetricsInterceptor(
                         bound.stream()
                                 .flatMap(service -> service.getMethods().stream())
                                 .map(ServerMethodDefinition::getMethodDescriptor)
                                 .toList(),
-                        timed);
-        ReadinessGate readinessGate = new ReadinessGate(replica);
-        List<ServerInterceptor> gates = interceptors(calls, users, bounds, readinessGate, counter);
-        return new Services(
+                        config.extensiveMetrics());
+        readinessGate = new ReadinessGate(executor.replica());
+        interceptors = interceptors(config, auth, tokens);
+        definitions =
                 bound.stream()
-                        .map(service -> ServerInterceptors.intercept(service, gates))
-                        .toList(),
-                counter,
-                gates,
-                calls,
-                guard,
-                readinessGate);
+                        .map(service -> ServerInterceptors.intercept(service, interceptors))
+                        .toList();
     }
 
     /** Returns the interceptors. A call passes through them from the last to the first. */
-    private static List<ServerInterceptor> interceptors(
-            RequestExecutor calls,
-            AuthSettings users,
-            ServiceLimits bounds,
-            ReadinessGate readinessGate,
-            GrpcMetricsInterceptor counter) {
-        Replica replica = calls.replica();
+    private List<ServerInterceptor> interceptors(
+            ServerConfig config, Supplier<AuthStore> auth, AuthTokens tokens) {
+        Replica replica = executor.replica();
+        SecurityConfig security = config.security();
         return List.of(
                 new StreamBackpressure(),
-                new RootGate(users.auth(), users.strict(), replica::hasCaughtUp),
-                new StatusLoginGate(
-                        users.auth(), users.statusRequiresLogin(), replica::hasCaughtUp),
-                new UserRateLimiter(users.auth(), users.rate(), System::nanoTime),
+                new RootGate(auth, security.secure(), replica::hasCaughtUp),
+                new StatusLoginGate(auth, security.statusRequiresLogin(), replica::hasCaughtUp),
+                new UserRateLimiter(auth, config.userRate(), System::nanoTime),
                 new AuthenticationInterceptor(
-                        users.auth(),
-                        users.tokens(),
-                        users.certificates(),
-                        users.statusRequiresLogin(),
+                        auth,
+                        tokens,
+                        security.commonNameIsUser(),
+                        security.statusRequiresLogin(),
                         replica::read,
                         replica::isDiskFull),
                 new AdminBarrier(replica),
-                new LearnerGate(calls),
-                new RequireLeaderGate(replica, bounds.electionTimeout()),
+                new LearnerGate(executor),
+                new RequireLeaderGate(replica, Duration.ofMillis(config.electionMillis())),
                 // Earlier, because clients end a watch for good when they hear "no leader".
                 readinessGate,
                 new SessionInterceptor(),
                 new DeadlineInterceptor(),
-                counter);
+                callCounter);
     }
 
     /** Returns the metrics of all calls. */
@@ -205,10 +110,6 @@ public final class Services {
 
     public RequestExecutor executor() {
         return executor;
-    }
-
-    public Guard guard() {
-        return guard;
     }
 
     /**

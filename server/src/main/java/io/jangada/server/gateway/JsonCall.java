@@ -4,12 +4,11 @@ import com.google.protobuf.Message;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.server.admission.ResponseErrors;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.ServiceCall;
 import io.jangada.server.streaming.JsonEncoding;
 import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.StreamedMessage;
@@ -25,13 +24,11 @@ import java.util.function.IntConsumer;
  * stream is one line. A response is a protobuf message, a {@link MessageBatch} or a {@link
  * StreamedMessage}.
  */
-final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
+final class JsonCall extends ServiceCall {
     private static final Status OUT_OF_MEMORY =
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
 
-    private final MethodDescriptor<Q, A> method;
-    private final CallContext context;
     private final boolean streaming;
     private final JsonResponseWriter out;
     private final Runnable onClosed;
@@ -44,26 +41,19 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     private final AtomicInteger unreadResponses = new AtomicInteger();
 
     /** Used by the responding threads, one at a time. */
-    private @Nullable A unaryResponse;
-
-    private volatile boolean closed;
-    private volatile boolean cancelled;
-
-    /** Owned by the event loop. */
-    private Listener<Q> listener = new Listener<>() {};
+    private @Nullable Object unaryResponse;
 
     /**
      * @param onDemand receives the service's demand for further requests
      * @param onClosed runs on the thread that closes the call
      */
     JsonCall(
-            MethodDescriptor<Q, A> method,
+            MethodDescriptor<Object, Object> method,
             CallContext context,
             JsonResponseWriter out,
             IntConsumer onDemand,
             Runnable onClosed) {
-        this.method = method;
-        this.context = context;
+        super(method, context);
         this.out = out;
         this.onClosed = onClosed;
         this.onDemand = onDemand;
@@ -71,7 +61,7 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     }
 
     /** Starts the service. */
-    void start(ServerCallHandler<Q, A> service, Metadata metadata) {
+    void start(ServerCallHandler<Object, Object> service, Metadata metadata) {
         context.whenEnded(this::onEnded);
         runService(() -> {
             listener = service.startCall(this, metadata);
@@ -79,18 +69,8 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
         });
     }
 
-    private void runService(Runnable step) {
-        try {
-            context.runInContext(step);
-        } catch (StatusRuntimeException rejected) {
-            abort(rejected.getStatus());
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            abort(CallContext.logFailure(fault));
-        }
-    }
-
-    /** Ends the call with {@code status}, unless it is closed. The service sees a cancellation. */
-    void abort(Status status) {
+    @Override
+    public void abort(Status status) {
         if (!closed) {
             cancelled = true;
             close(status, new Metadata());
@@ -106,24 +86,6 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
         notifyEnd();
     }
 
-    private void notifyEnd() {
-        Listener<Q> last = listener;
-        listener = new Listener<>() {};
-        runService(cancelled ? last::onCancel : last::onComplete);
-    }
-
-    void halfClose() {
-        if (!closed) {
-            runService(listener::onHalfClose);
-        }
-    }
-
-    void deliver(Q request) {
-        if (!closed) {
-            runService(() -> listener.onMessage(request));
-        }
-    }
-
     @Override
     public void request(int messages) {
         onDemand.accept(messages);
@@ -133,26 +95,19 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     public void sendHeaders(Metadata headers) {}
 
     @Override
-    @SuppressWarnings("unchecked") // A batch sends messages of the method's response type.
-    public void sendMessage(A message) {
+    public void sendMessage(Object message) {
         if (closed) {
-            drop(message);
+            StreamedMessage.drop(message);
         } else if (!streaming) {
             unaryResponse = message;
         } else if (message instanceof MessageBatch batch) {
-            batch.sendMessages((ServerCall<Q, Object>) this);
+            batch.sendMessages(this);
         } else {
             sendLine(message);
         }
     }
 
-    private static void drop(@Nullable Object message) {
-        if (message instanceof StreamedMessage streamed) {
-            streamed.close();
-        }
-    }
-
-    private void sendLine(A message) {
+    private void sendLine(Object message) {
         String before = "{\"result\":";
         String after = "}" + out.separator();
         if (message instanceof StreamedMessage streamed) {
@@ -193,16 +148,16 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
 
     @Override
     public void close(Status status, Metadata trailers) {
-        A response = unaryResponse;
+        Object response = unaryResponse;
         unaryResponse = null; // It may be large, and the client may read its text slowly.
         if (closed) {
-            drop(response);
+            StreamedMessage.drop(response);
             return;
         }
         closed = true;
         onClosed.run();
         if (!status.isOk()) {
-            drop(response);
+            StreamedMessage.drop(response);
             out.closeWithError(status, trailers, streaming);
         } else if (response instanceof StreamedMessage streamed) {
             out.closeWithBody(streamed);
@@ -227,15 +182,5 @@ final class JsonCall<Q extends Message, A> extends ServerCall<Q, A> {
     @Override
     public boolean isReady() {
         return unreadResponses.get() == 0 && !closed;
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return cancelled;
-    }
-
-    @Override
-    public MethodDescriptor<Q, A> getMethodDescriptor() {
-        return method;
     }
 }

@@ -1,7 +1,5 @@
 package io.jangada.server.gateway;
 
-import com.google.protobuf.Message;
-
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -127,9 +125,9 @@ public final class JsonGateway implements RouteHandler {
 
     /** All requests are protobuf messages, so the cast is safe. */
     @SuppressWarnings("unchecked")
-    private static ServerMethodDefinition<Message, Object> asProtobufMethod(
+    private static ServerMethodDefinition<Object, Object> asProtobufMethod(
             ServerMethodDefinition<?, ?> method) {
-        return (ServerMethodDefinition<Message, Object>) method;
+        return (ServerMethodDefinition<Object, Object>) method;
     }
 
     /** Returns new metadata with the gateway's marker and the request's session headers. */

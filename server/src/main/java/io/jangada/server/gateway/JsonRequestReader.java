@@ -29,7 +29,7 @@ final class JsonRequestReader implements RequestBody.Listener {
     private final HttpExchange exchange;
     private final RequestSource source;
     private final CallMemory memory;
-    private final JsonCall<Message, Object> call;
+    private final JsonCall call;
     private final Message prototype;
     private final boolean singleRequest;
     private final int messageBytesMax;
@@ -56,7 +56,7 @@ final class JsonRequestReader implements RequestBody.Listener {
     static void start(
             HttpExchange exchange,
             RequestSource source,
-            ServerMethodDefinition<Message, Object> method,
+            ServerMethodDefinition<Object, Object> method,
             Metadata metadata,
             JsonResponseSink out,
             int messageBytesMax) {
@@ -70,7 +70,7 @@ final class JsonRequestReader implements RequestBody.Listener {
     private JsonRequestReader(
             HttpExchange exchange,
             RequestSource source,
-            ServerMethodDefinition<Message, Object> method,
+            ServerMethodDefinition<Object, Object> method,
             JsonResponseSink out,
             int messageBytesMax) {
         this.exchange = exchange;
@@ -80,8 +80,8 @@ final class JsonRequestReader implements RequestBody.Listener {
         this.elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
         this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
         var marshaller =
-                (PrototypeMarshaller<Message>) method.getMethodDescriptor().getRequestMarshaller();
-        this.prototype = Objects.requireNonNull(marshaller.getMessagePrototype());
+                (PrototypeMarshaller<Object>) method.getMethodDescriptor().getRequestMarshaller();
+        this.prototype = (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
         int textBytesMax = textBytesMax(messageBytesMax);
         this.splitter = new JsonSplitter(textBytesMax, messageBytesMax / 2 * 3);
         this.needsBodyEnd = singleRequest && source instanceof RequestBody;
@@ -93,7 +93,7 @@ final class JsonRequestReader implements RequestBody.Listener {
                         length > 0 ? (int) Math.min(length, textBytesMax) : textBytesMax,
                         length > 0);
         this.call =
-                new JsonCall<>(
+                new JsonCall(
                         method.getMethodDescriptor(),
                         new ExchangeCallContext(exchange, true),
                         new JsonResponseWriter(exchange, out, this::onFirstResponse),
@@ -219,9 +219,9 @@ final class JsonRequestReader implements RequestBody.Listener {
             splitter.discard();
             long cost = RequestCost.of(request.getSerializedSize(), parser.elements());
             boolean _ = memory.reserveRequest(Math.min(cost, reservedBytes), this::onWaitEnded);
-            call.deliver(request);
+            call.onRequest(request);
         } else {
-            call.deliver(request);
+            call.onRequest(request);
             memory.releaseRequest(); // The service reserves what it keeps.
         }
     }
@@ -232,7 +232,7 @@ final class JsonRequestReader implements RequestBody.Listener {
             call.abort(tooLarge());
         } else if (inputEnded || (deliveredAny && singleRequest)) {
             finished = true;
-            call.halfClose();
+            call.onHalfClose();
         }
     }
 

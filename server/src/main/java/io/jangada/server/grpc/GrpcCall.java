@@ -4,20 +4,18 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.admission.ResponseErrors;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ClientKind;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
+import io.jangada.server.etcd.rpc.ServiceCall;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.streaming.MessageBatch;
+import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +25,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * One gRPC call, between its exchange and its service. The service may call it on any thread, one
  * at a time. The service's listener is called on the event loop, in the call's context.
  */
-final class GrpcCall extends ServerCall<Object, Object> {
+final class GrpcCall extends ServiceCall {
     /** A stream is ready while less than this waits for the socket. */
     static final int READY_BYTES = 4 << 10;
 
     /** The memory that a waiting message takes besides its bytes. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
-    private static final Listener<Object> NO_LISTENER = new Listener<>() {};
-
     /** etcd's Go client takes this for a request that was never sent, and repeats even a write. */
     private static final Status NOT_SENT =
             Status.UNAVAILABLE.withDescription("there is no connection available");
 
     private final HttpExchange exchange;
-    private final CallContext context;
     private final ServerMethodDefinition<Object, Object> method;
     private final boolean singleResponse;
     private final AdmissionController.Permit permit;
@@ -49,17 +44,11 @@ final class GrpcCall extends ServerCall<Object, Object> {
     private final GrpcResponseWriter writer;
     private final AtomicLong unsentBytes = new AtomicLong();
 
-    /** Whether the service has closed the call, or the call was cancelled. */
-    private volatile boolean closed;
-
-    private volatile boolean cancelled;
-
     // A single response is held until the status is known. Used by the responding thread.
     private @Nullable Metadata heldHeaders;
     private @Nullable Object heldResponse;
 
     // Owned by the event loop.
-    private Listener<Object> listener = NO_LISTENER;
     private boolean starting;
 
     GrpcCall(
@@ -68,8 +57,8 @@ final class GrpcCall extends ServerCall<Object, Object> {
             AdmissionController.Permit permit,
             int messageBytesMax,
             @Nullable Decompressor decompressor) {
+        super(method.getMethodDescriptor(), new ExchangeCallContext(exchange, false));
         this.exchange = exchange;
-        this.context = new ExchangeCallContext(exchange, false);
         this.method = method;
         this.singleResponse = method.getMethodDescriptor().getType().serverSendsOneMessage();
         this.permit = permit;
@@ -109,30 +98,8 @@ final class GrpcCall extends ServerCall<Object, Object> {
         }
     }
 
-    void onRequest(Object request) {
-        if (!closed) {
-            runService(() -> listener.onMessage(request));
-        }
-    }
-
-    void onHalfClose() {
-        if (!closed) {
-            runService(listener::onHalfClose);
-        }
-    }
-
-    private void runService(Runnable step) {
-        try {
-            context.runInContext(step);
-        } catch (StatusRuntimeException rejected) {
-            abort(rejected.getStatus());
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            abort(CallContext.logFailure(fault));
-        }
-    }
-
-    /** Ends the call with {@code status}, unless it is closed. The service sees a cancellation. */
-    void abort(Status status) {
+    @Override
+    public void abort(Status status) {
         if (closed) {
             reader.close();
             return;
@@ -151,12 +118,6 @@ final class GrpcCall extends ServerCall<Object, Object> {
         }
         release();
         notifyEnd();
-    }
-
-    private void notifyEnd() {
-        Listener<Object> last = listener;
-        listener = NO_LISTENER;
-        runService(cancelled ? last::onCancel : last::onComplete);
     }
 
     private void release() {
@@ -196,7 +157,7 @@ final class GrpcCall extends ServerCall<Object, Object> {
     @Override
     public void sendMessage(Object message) {
         if (closed) {
-            GrpcResponseWriter.drop(message);
+            StreamedMessage.drop(message);
         } else if (singleResponse) {
             heldResponse = message;
         } else {
@@ -228,7 +189,7 @@ final class GrpcCall extends ServerCall<Object, Object> {
         Object response = heldResponse;
         heldResponse = null; // It may be large, and the client may read its copy slowly.
         if (closed) {
-            GrpcResponseWriter.drop(response);
+            StreamedMessage.drop(response);
             return;
         }
         if (status.isOk()
@@ -246,7 +207,7 @@ final class GrpcCall extends ServerCall<Object, Object> {
             if (status.isOk() && response != null) {
                 writer.writeMessage(response, null);
             } else {
-                GrpcResponseWriter.drop(response);
+                StreamedMessage.drop(response);
             }
             finish(status, trailers);
         });
@@ -270,15 +231,5 @@ final class GrpcCall extends ServerCall<Object, Object> {
     @Override
     public boolean isReady() {
         return !closed && unsentBytes.get() < READY_BYTES;
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return cancelled;
-    }
-
-    @Override
-    public MethodDescriptor<Object, Object> getMethodDescriptor() {
-        return method.getMethodDescriptor();
     }
 }

@@ -24,8 +24,7 @@ import java.util.Map;
  */
 public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
-            GrpcHeaders.trailersOnly(
-                    EtcdError.TOO_MANY_REQUESTS.exception().getStatus(), new Metadata());
+            GrpcHeaders.trailersOnly(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
 
     private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
     private final int messageBytesMax;

@@ -58,18 +58,11 @@ final class GrpcResponseWriter {
         if (afterStreamed != null) {
             afterStreamed.add(() -> writeMessage(message, onSent));
         } else if (finished || exchange.hasEnded()) {
-            drop(message);
+            StreamedMessage.drop(message);
         } else if (message instanceof StreamedMessage streamed) {
             writeStreamed(streamed, onSent);
         } else {
             writeWhole(message, onSent);
-        }
-    }
-
-    /** Releases a message that will not be sent. Thread-safe. */
-    static void drop(@Nullable Object message) {
-        if (message instanceof StreamedMessage streamed) {
-            streamed.close();
         }
     }
 

@@ -1,7 +1,10 @@
 package io.jangada.server.member;
 
+import io.grpc.BindableService;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Guard;
 import io.jangada.node.LatencyListener;
 import io.jangada.node.Node;
 import io.jangada.node.ReadOutcome;
@@ -15,13 +18,25 @@ import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.PeerReports;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.auth.AuthService;
+import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
+import io.jangada.server.etcd.cluster.ReadmissionService;
+import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
+import io.jangada.server.etcd.lease.LeaseService;
+import io.jangada.server.etcd.lock.ElectionService;
+import io.jangada.server.etcd.lock.LockClaims;
+import io.jangada.server.etcd.lock.LockService;
 import io.jangada.server.etcd.maintenance.BackupSettings;
 import io.jangada.server.etcd.maintenance.HealthService;
+import io.jangada.server.etcd.maintenance.MaintenanceService;
+import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
+import io.jangada.server.etcd.session.SessionService;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.frontend.ClientFrontend;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
@@ -43,6 +58,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** etcd's services on a running node, with the frontend that offers them to clients. */
 final class MemberServices implements AutoCloseable {
@@ -119,35 +135,38 @@ final class MemberServices implements AutoCloseable {
         MemoryAccount memory = state.memory();
         ServerStateMachine machine = state.machine();
         machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
-        return Services.of(
-                replica,
-                state.heap().budget(),
-                memory,
-                chargeState(memory, machine, replica),
-                machine.compactionProgress(),
-                raft.memberChanges(),
-                raft.bootGuard(),
-                new Limits(config.quotaBytes(), config.txnOpsMax()),
-                health,
-                state.watches(),
-                leaseRenewals,
-                new Services.AuthSettings(
-                        state.store().database()::auth,
-                        state.tokens(),
-                        config.bcryptCost(),
-                        config.security().commonNameIsUser(),
-                        config.security().secure(),
-                        config.security().statusRequiresLogin(),
-                        config.userRate()),
-                new ServiceLimits(
-                        config.receiveBytesMax(),
-                        config.watchProgressInterval(),
-                        Duration.ofMillis(config.electionMillis())),
+        Supplier<AuthStore> auth = state.store().database()::auth;
+        RequestExecutor executor =
+                new RequestExecutor(
+                        replica,
+                        new Limits(config.quotaBytes(), config.txnOpsMax()),
+                        new Guard(auth),
+                        state.heap().budget(),
+                        memory,
+                        chargeState(memory, machine, replica));
+        LockClaims claims = new LockClaims(replica);
+        ClusterService cluster = new ClusterService(executor, raft.memberChanges());
+        ServiceLimits limits =
+                new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
+        BackupSettings backups =
                 new BackupSettings(
                         config.backupFormat(),
                         config.dataDir(),
-                        config.dataDir().resolve(ServerDirectory.STORE)),
-                config.extensiveMetrics());
+                        config.dataDir().resolve(ServerDirectory.STORE));
+        List<BindableService> all =
+                List.of(
+                        new KvService(executor, machine.compactionProgress()),
+                        new MaintenanceService(executor, backups).withBackupFormats(),
+                        cluster,
+                        new ReadmissionService(executor, cluster, raft.bootGuard()),
+                        new WatchService(executor, state.watches(), limits),
+                        new LeaseService(executor, leaseRenewals),
+                        new LockService(executor, state.watches(), claims),
+                        new ElectionService(executor, state.watches(), claims),
+                        new AuthService(executor, auth, state.tokens(), config.bcryptCost()),
+                        new SessionService(executor),
+                        health);
+        return new Services(config, executor, auth, state.tokens(), all);
     }
 
     private MemberMetrics metrics(

@@ -10,7 +10,7 @@ import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.console.Timeline;
+import io.jangada.server.console.ClusterEventHistory;
 import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.AuthTokens;
@@ -44,7 +44,7 @@ record MemberState(
         ServerCounters counters,
         ClusterQuota quota,
         StoreEventLog events,
-        Timeline timeline,
+        ClusterEventHistory timeline,
         ConsistencyChecker checker,
         Signal checkerWork,
         Signal applied,
@@ -116,7 +116,7 @@ record MemberState(
                         events);
         machine.beforeRestoreIntoMemory(
                 () -> heap.grow("it has received a snapshot of cluster version 1"));
-        Timeline timeline = new Timeline(self, InstantSource.system());
+        ClusterEventHistory timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
 

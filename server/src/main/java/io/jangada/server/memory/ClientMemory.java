@@ -26,7 +26,8 @@ public final class ClientMemory {
 
     public long usedBytes(MemoryKind kind) {
         synchronized (account) {
-            return usedBytes[Lane.indexOf(kind, true)] + usedBytes[Lane.indexOf(kind, false)];
+            return usedBytes[ReservationLane.indexOf(kind, true)]
+                    + usedBytes[ReservationLane.indexOf(kind, false)];
         }
     }
 

@@ -40,7 +40,7 @@ public final class MemoryAccount {
     private final long commonBytes;
     private final String advice;
     private final LongSupplier nanoClock;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<ReservationLane> lanes = new ArrayList<>();
 
     // Guarded by this.
     private long borrowedBytes;
@@ -58,8 +58,8 @@ public final class MemoryAccount {
         for (MemoryKind kind : MemoryKind.values()) {
             long guaranteed = guaranteedBytes(kind);
             long large = kind.mode == Mode.WAITING ? guaranteed / 2 : 0;
-            lanes.add(new Lane(kind, true, large, nanoClock.getAsLong()));
-            lanes.add(new Lane(kind, false, guaranteed - large, nanoClock.getAsLong()));
+            lanes.add(new ReservationLane(kind, true, large, nanoClock.getAsLong()));
+            lanes.add(new ReservationLane(kind, false, guaranteed - large, nanoClock.getAsLong()));
             common -= guaranteed;
         }
         this.commonBytes = common;
@@ -104,7 +104,7 @@ public final class MemoryAccount {
     /** Returns what {@link #freeBytes} can become while the kinds that last keep their memory. */
     public synchronized long attainableBytes(MemoryKind kind) {
         long common = commonBytesFor(kind);
-        for (Lane lane : lanes) {
+        for (ReservationLane lane : lanes) {
             common -= lane.kind.mode == Mode.LASTING ? lane.borrowedBytes() : 0;
         }
         return laneFor(kind, Long.MAX_VALUE).guaranteedBytes
@@ -116,11 +116,11 @@ public final class MemoryAccount {
         return lane(kind, true).waiterCount() + lane(kind, false).waiterCount();
     }
 
-    private Lane lane(MemoryKind kind, boolean large) {
-        return lanes.get(Lane.indexOf(kind, large));
+    private ReservationLane lane(MemoryKind kind, boolean large) {
+        return lanes.get(ReservationLane.indexOf(kind, large));
     }
 
-    Lane laneFor(MemoryKind kind, long bytes) {
+    ReservationLane laneFor(MemoryKind kind, long bytes) {
         return lane(kind, kind.mode == Mode.WAITING && bytes > SMALL_BYTES_MAX);
     }
 
@@ -128,7 +128,7 @@ public final class MemoryAccount {
         return commonBytes - partBytes * kind.mode.sparedParts;
     }
 
-    private long freeBytes(Lane lane) {
+    private long freeBytes(ReservationLane lane) {
         return Math.max(0, lane.guaranteedBytes - lane.usedBytes)
                 + Math.max(0, lendableBytes(lane.kind));
     }
@@ -144,7 +144,7 @@ public final class MemoryAccount {
         return lane(kind, true).borrowedBytes() + lane(kind, false).borrowedBytes();
     }
 
-    private boolean fits(Reservation reservation, Lane lane, long bytes) {
+    private boolean fits(Reservation reservation, ReservationLane lane, long bytes) {
         long held = reservation.bytesIn(lane);
         long kept = bytesKeptForOthers(reservation, lane, bytes);
         boolean alone = lane.activeBytes() == (reservation.waiter == null ? held : 0);
@@ -157,21 +157,22 @@ public final class MemoryAccount {
      * Begun responses that wait to grow can fill their lane. One at a time, each at the speed of
      * its client, they would take very long, so several may overdraw it.
      */
-    private static boolean drainsLane(Lane lane, long bytes) {
+    private static boolean drainsLane(ReservationLane lane, long bytes) {
         long heldByWaiters = lane.usedBytes - lane.activeBytes();
         return lane.kind == MemoryKind.RESPONSES
                 && lane.activeBytes() + bytes <= heldByWaiters / WAITING_BYTES_PER_ACTIVE_BYTE;
     }
 
     /** A large upload leaves room for a smaller one, because it takes seconds to detect a stall. */
-    private static long bytesKeptForOthers(Reservation reservation, Lane lane, long bytes) {
+    private static long bytesKeptForOthers(
+            Reservation reservation, ReservationLane lane, long bytes) {
         if (lane.large) {
             return lane.kind == MemoryKind.UPLOADS && bytes / 4 > SMALL_BYTES_MAX ? bytes / 4 : 0;
         }
         return isLight(reservation, lane, bytes) ? 0 : lane.guaranteedBytes / 4;
     }
 
-    private static boolean isLight(Reservation reservation, Lane lane, long bytes) {
+    private static boolean isLight(Reservation reservation, ReservationLane lane, long bytes) {
         long others = reservation.client.usedBytes[lane.index] - reservation.bytesIn(lane);
         return !lane.large && others + bytes <= LIGHT_CLIENT_BYTES_MAX;
     }
@@ -184,7 +185,7 @@ public final class MemoryAccount {
                 return true;
             }
             endWait(reservation, /* served= */ false);
-            Lane lane = laneFor(reservation.lane.kind, bytes);
+            ReservationLane lane = laneFor(reservation.lane.kind, bytes);
             boolean hasTurn = lane.waiterCount() == 0 || isLight(reservation, lane, bytes);
             resized = bytes <= reservation.bytes || (hasTurn && fits(reservation, lane, bytes));
             if (resized) {
@@ -207,7 +208,7 @@ public final class MemoryAccount {
             if (reservation.closed) {
                 return true;
             }
-            Lane lane = laneFor(reservation.lane.kind, bytes);
+            ReservationLane lane = laneFor(reservation.lane.kind, bytes);
             if (bytes > reservation.bytes
                     && !fits(reservation, lane, bytes)
                     && !fitsOverdraft(reservation, lane, bytes)) {
@@ -223,7 +224,7 @@ public final class MemoryAccount {
     }
 
     /** Half of the overdraft is for clients that hold little else. */
-    private boolean fitsOverdraft(Reservation reservation, Lane lane, long bytes) {
+    private boolean fitsOverdraft(Reservation reservation, ReservationLane lane, long bytes) {
         long held = reservation.bytesIn(lane);
         boolean light = reservation.client.usedBytes[lane.index] - held <= LIGHT_CLIENT_BYTES_MAX;
         long overdrawn = Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind));
@@ -267,7 +268,7 @@ public final class MemoryAccount {
     void expedite(Reservation reservation) {
         List<Runnable> granted;
         synchronized (this) {
-            Lane.Waiter waiter = reservation.waiter;
+            ReservationLane.Waiter waiter = reservation.waiter;
             if (waiter != null) {
                 reservation.waiter = waiter.lane().expedite(waiter);
             }
@@ -279,7 +280,7 @@ public final class MemoryAccount {
     boolean cancelWait(Reservation reservation) {
         List<Runnable> granted;
         synchronized (this) {
-            Lane.Waiter waiter = reservation.waiter;
+            ReservationLane.Waiter waiter = reservation.waiter;
             if (waiter == null) {
                 return false;
             }
@@ -293,7 +294,7 @@ public final class MemoryAccount {
 
     /** A lane that borrows holds memory that any other lane could use. */
     synchronized boolean isContended(Reservation reservation) {
-        Lane own = reservation.lane;
+        ReservationLane own = reservation.lane;
         return own.borrowedBytes() > 0
                 ? lanes.stream().anyMatch(this::lacksMemory)
                 : lacksMemory(own);
@@ -310,12 +311,12 @@ public final class MemoryAccount {
         }
     }
 
-    private boolean lacksMemory(Lane lane) {
+    private boolean lacksMemory(ReservationLane lane) {
         return lane.waiterCount() > 0 || nanoClock.getAsLong() - lane.contendedUntilNanos < 0;
     }
 
     private void endWait(Reservation reservation, boolean served) {
-        Lane.Waiter waiter = reservation.waiter;
+        ReservationLane.Waiter waiter = reservation.waiter;
         if (waiter != null) {
             waiter.lane().dequeue(waiter, served);
             reservation.waiter = null;
@@ -339,7 +340,7 @@ public final class MemoryAccount {
     }
 
     private void add(Reservation reservation, long bytes) {
-        Lane lane = reservation.lane;
+        ReservationLane lane = reservation.lane;
         borrowedBytes -= lane.borrowedBytes();
         lane.usedBytes += bytes;
         lane.lifoBytes += reservation.grantedInLifoTurn ? bytes : 0;
@@ -352,7 +353,7 @@ public final class MemoryAccount {
             return List.of();
         }
         List<Runnable> granted = new ArrayList<>();
-        for (Lane.Waiter next = nextThatFits(); next != null; next = nextThatFits()) {
+        for (ReservationLane.Waiter next = nextThatFits(); next != null; next = nextThatFits()) {
             boolean lifoTurn = next.lane().isLifoTurn();
             endWait(next.reservation(), /* served= */ true);
             move(next.reservation(), next.bytes(), lifoTurn);
@@ -362,9 +363,9 @@ public final class MemoryAccount {
     }
 
     /** Prefers the later kinds, whose calls then release the earlier ones. */
-    private Lane.@Nullable Waiter nextThatFits() {
+    private ReservationLane.@Nullable Waiter nextThatFits() {
         for (int i = lanes.size() - 1; i >= 0; i--) {
-            Lane.Waiter next = lanes.get(i).next();
+            ReservationLane.Waiter next = lanes.get(i).next();
             if (next != null && fits(next.reservation(), next.lane(), next.bytes())) {
                 return next;
             }

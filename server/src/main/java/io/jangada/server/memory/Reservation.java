@@ -11,9 +11,9 @@ public final class Reservation implements AutoCloseable {
     final ClientMemory client;
 
     // Guarded by the account's lock.
-    Lane lane;
+    ReservationLane lane;
     volatile long bytes;
-    Lane.@Nullable Waiter waiter;
+    ReservationLane.@Nullable Waiter waiter;
     boolean closed;
     long headroomBytes;
     boolean grantedInLifoTurn;
@@ -24,7 +24,7 @@ public final class Reservation implements AutoCloseable {
     /** Called when the call's deadline ends a wait. Guarded by the owning call's lock. */
     CallMemory.@Nullable WaitListener deadlineListener;
 
-    Reservation(ClientMemory client, Lane lane) {
+    Reservation(ClientMemory client, ReservationLane lane) {
         this.client = client;
         this.lane = lane;
     }
@@ -33,7 +33,7 @@ public final class Reservation implements AutoCloseable {
         return bytes;
     }
 
-    long bytesIn(Lane other) {
+    long bytesIn(ReservationLane other) {
         return lane.index == other.index ? bytes : 0;
     }
 

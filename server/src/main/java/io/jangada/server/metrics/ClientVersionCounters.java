@@ -1,5 +1,7 @@
 package io.jangada.server.metrics;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.TreeMap;
@@ -36,20 +38,17 @@ final class ClientVersionCounters {
     }
 
     void write(PrometheusWriter out) {
-        String name = "etcd_server_client_requests_total";
-        out.beginCounter(name, "The total number of client requests per client version.");
+        out.beginCounter(
+                "etcd_server_client_requests_total",
+                "The total number of client requests per client version.");
         new TreeMap<>(versions)
                 .forEach((version, requests) -> {
-                    write(name, version, "stream", requests.streams, out);
-                    write(name, version, "unary", requests.unary, out);
+                    write(version, "stream", requests.streams, out);
+                    write(version, "unary", requests.unary, out);
                 });
     }
 
-    private static void write(
-            String name, String version, String type, LongAdder count, PrometheusWriter out) {
-        out.sample(
-                name,
-                PrometheusWriter.labels("client_api_version", version, "type", type),
-                count.sum());
+    private static void write(String version, String type, LongAdder count, PrometheusWriter out) {
+        out.sample(labels("client_api_version", version, "type", type), count.sum());
     }
 }

@@ -63,23 +63,4 @@ public final class DurationHistogram {
                 IntStream.range(0, counts.length()).mapToObj(counts::get).toList(),
                 sumNanos.sum());
     }
-
-    /** The number of buckets, without the overflow bucket. */
-    int boundCount() {
-        return boundsSeconds.length;
-    }
-
-    /** The inclusive upper bound of {@code bucket}, in seconds. */
-    double boundSeconds(int bucket) {
-        return boundsSeconds[bucket];
-    }
-
-    /** The count of {@code bucket} alone, not cumulative. The overflow bucket comes last. */
-    long count(int bucket) {
-        return counts.get(bucket);
-    }
-
-    double sumSeconds() {
-        return sumNanos.sum() / 1e9;
-    }
 }

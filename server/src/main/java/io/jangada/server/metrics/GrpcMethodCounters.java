@@ -1,5 +1,9 @@
 package io.jangada.server.metrics;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
+import com.google.common.base.CaseFormat;
+
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
@@ -33,7 +37,7 @@ final class GrpcMethodCounters {
     GrpcMethodCounters(MethodDescriptor<?, ?> method) {
         this.isKeyValue = KEY_VALUE_METHODS.contains(method.getFullMethodName());
         this.labels =
-                PrometheusWriter.labels(
+                labels(
                         "grpc_method",
                         String.valueOf(method.getBareMethodName()),
                         "grpc_service",
@@ -59,12 +63,9 @@ final class GrpcMethodCounters {
     }
 
     /** Writes every status code, even at zero, because a rate needs an initial sample. */
-    void writeHandled(String name, PrometheusWriter out) {
+    void writeHandled(PrometheusWriter out) {
         handled.forEach((code, count) ->
-                out.sample(
-                        name,
-                        PrometheusWriter.labels("grpc_code", goName(code)) + "," + labels,
-                        count.sum()));
+                out.sample(labels("grpc_code", goName(code)) + "," + labels, count.sum()));
     }
 
     /** Returns the name of the status code in Go's gRPC library. */
@@ -72,21 +73,7 @@ final class GrpcMethodCounters {
         return switch (code) {
             case OK -> "OK";
             case CANCELLED -> "Canceled";
-            case UNKNOWN -> "Unknown";
-            case INVALID_ARGUMENT -> "InvalidArgument";
-            case DEADLINE_EXCEEDED -> "DeadlineExceeded";
-            case NOT_FOUND -> "NotFound";
-            case ALREADY_EXISTS -> "AlreadyExists";
-            case PERMISSION_DENIED -> "PermissionDenied";
-            case RESOURCE_EXHAUSTED -> "ResourceExhausted";
-            case FAILED_PRECONDITION -> "FailedPrecondition";
-            case ABORTED -> "Aborted";
-            case OUT_OF_RANGE -> "OutOfRange";
-            case UNIMPLEMENTED -> "Unimplemented";
-            case INTERNAL -> "Internal";
-            case UNAVAILABLE -> "Unavailable";
-            case DATA_LOSS -> "DataLoss";
-            case UNAUTHENTICATED -> "Unauthenticated";
+            default -> CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, code.name());
         };
     }
 }

@@ -56,7 +56,20 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
         counts.started.increment();
         versions.count(metadata.get(VERSION), method.getType() == MethodType.UNARY);
         CountingCall<Q, A> counted = new CountingCall<>(call, counts);
-        return new CountingListener<>(next.startCall(counted, metadata), counted);
+        return new SimpleForwardingServerCallListener<>(next.startCall(counted, metadata)) {
+            @Override
+            public void onMessage(Q message) {
+                counts.received.increment();
+                bytesReceived.add(bytes(message));
+                super.onMessage(message);
+            }
+
+            @Override
+            public void onCancel() {
+                counted.finish(Status.Code.CANCELLED);
+                super.onCancel();
+            }
+        };
     }
 
     /** Returns how many calls of {@code method} have started. */
@@ -89,11 +102,6 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
             this.counts = counts;
             this.measuredOnDemand = counts.isKeyValue && keyValueLatency.isMeasuring();
             this.startNanos = measuresLatency || measuredOnDemand ? System.nanoTime() : 0;
-        }
-
-        private void received(Q message) {
-            counts.received.increment();
-            bytesReceived.add(bytes(message));
         }
 
         @Override
@@ -130,28 +138,6 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
         }
     }
 
-    private static final class CountingListener<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final GrpcMetricsInterceptor.CountingCall<Q, ?> call;
-
-        private CountingListener(
-                ServerCall.Listener<Q> listener, GrpcMetricsInterceptor.CountingCall<Q, ?> call) {
-            super(listener);
-            this.call = call;
-        }
-
-        @Override
-        public void onMessage(Q message) {
-            call.received(message);
-            super.onMessage(message);
-        }
-
-        @Override
-        public void onCancel() {
-            call.finish(Status.Code.CANCELLED);
-            super.onCancel();
-        }
-    }
-
     /** Writes all counters to {@code out}. */
     public void write(PrometheusWriter out) {
         versions.write(out);
@@ -168,11 +154,10 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
                 "Total number of RPCs started on the server.",
                 counts -> counts.started,
                 out);
-        String handled = "grpc_server_handled_total";
         out.beginCounter(
-                handled,
+                "grpc_server_handled_total",
                 "Total number of RPCs completed on the server, regardless of success or failure.");
-        sorted().forEach(counts -> counts.writeHandled(handled, out));
+        sorted().forEach(counts -> counts.writeHandled(out));
         write(
                 "grpc_server_msg_received_total",
                 "Total number of RPC stream messages received on the server.",
@@ -184,13 +169,11 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
                 counts -> counts.sent,
                 out);
         if (measuresLatency) {
-            String seconds = "grpc_server_handling_seconds";
             out.beginHistogram(
-                    seconds,
+                    "grpc_server_handling_seconds",
                     "Histogram of response latency (seconds) of gRPC that had been"
                             + " application-level handled by the server.");
-            sorted().forEach(
-                            counts -> out.histogramSamples(seconds, counts.labels, counts.latency));
+            sorted().forEach(counts -> out.histogramSamples(counts.labels, counts.latency));
         }
     }
 
@@ -200,8 +183,7 @@ public final class GrpcMetricsInterceptor implements ServerInterceptor {
             Function<GrpcMethodCounters, LongAdder> count,
             PrometheusWriter out) {
         out.beginCounter(name, help);
-        sorted().forEach(counts ->
-                out.sample(name, counts.labels, (double) count.apply(counts).sum()));
+        sorted().forEach(counts -> out.sample(counts.labels, count.apply(counts).sum()));
     }
 
     private Collection<GrpcMethodCounters> sorted() {

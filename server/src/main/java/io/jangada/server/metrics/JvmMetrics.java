@@ -1,5 +1,7 @@
 package io.jangada.server.metrics;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -41,18 +43,18 @@ public final class JvmMetrics {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         MemoryUsage other = ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage();
         out.beginGauge(name, help)
-                .sample(name, PrometheusWriter.labels("area", "heap"), value.applyAsLong(heap))
-                .sample(name, PrometheusWriter.labels("area", "nonheap"), value.applyAsLong(other));
+                .sample(labels("area", "heap"), value.applyAsLong(heap))
+                .sample(labels("area", "nonheap"), value.applyAsLong(other));
     }
 
     private static void collections(PrometheusWriter out) {
-        String name = "jvm_gc_collection_seconds";
         out.beginSummary(
-                name, "Number and duration of garbage collections; with G1 all are pauses.");
+                "jvm_gc_collection_seconds",
+                "Number and duration of garbage collections; with G1 all are pauses.");
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            String labels = PrometheusWriter.labels("gc", collector.getName());
-            out.sample(name + "_count", labels, collector.getCollectionCount());
-            out.sample(name + "_sum", labels, collector.getCollectionTime() / 1e3);
+            String labels = labels("gc", collector.getName());
+            out.sample("_count", labels, (double) collector.getCollectionCount());
+            out.sample("_sum", labels, collector.getCollectionTime() / 1e3);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.metrics;
 
 import java.math.BigDecimal;
+import java.util.Iterator;
 
 /** Writes metrics in the Prometheus text format. */
 public final class PrometheusWriter {
@@ -8,12 +9,15 @@ public final class PrometheusWriter {
 
     private final StringBuilder text = new StringBuilder(8192);
 
+    /** The metric that was begun last, to which samples belong. */
+    private String metric = "";
+
     public PrometheusWriter gauge(String name, String help, double value) {
-        return beginGauge(name, help).sample(name, "", value);
+        return beginGauge(name, help).sample("", value);
     }
 
     public PrometheusWriter counter(String name, String help, double value) {
-        return beginCounter(name, help).sample(name, "", value);
+        return beginCounter(name, help).sample("", value);
     }
 
     public PrometheusWriter gauge(String name, String help, long value) {
@@ -26,11 +30,11 @@ public final class PrometheusWriter {
 
     /** Writes an info metric: a gauge that is always 1 and carries its information in a label. */
     public PrometheusWriter info(String name, String help, String label, String value) {
-        return beginGauge(name, help).sample(name, labels(label, value), 1);
+        return beginGauge(name, help).sample(labels(label, value), 1);
     }
 
     public PrometheusWriter histogram(String name, String help, DurationHistogram histogram) {
-        return beginHistogram(name, help).histogramSamples(name, "", histogram);
+        return beginHistogram(name, help).histogramSamples("", histogram);
     }
 
     /** Begins a gauge whose series the caller then writes with {@link #sample}. */
@@ -54,14 +58,15 @@ public final class PrometheusWriter {
     }
 
     private PrometheusWriter begin(String name, String help, String type) {
+        metric = name;
         text.append("# HELP ").append(name).append(' ').append(help).append('\n');
         text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
         return this;
     }
 
     /** Writes one series with an integer value. */
-    public PrometheusWriter sample(String name, String labels, long value) {
-        return sample(name, labels, (double) value);
+    public PrometheusWriter sample(String labels, long value) {
+        return sample(labels, (double) value);
     }
 
     /**
@@ -69,8 +74,12 @@ public final class PrometheusWriter {
      *
      * @param labels the result of {@link #labels}, or empty
      */
-    public PrometheusWriter sample(String name, String labels, double value) {
-        text.append(name);
+    public PrometheusWriter sample(String labels, double value) {
+        return sample("", labels, value);
+    }
+
+    PrometheusWriter sample(String suffix, String labels, double value) {
+        text.append(metric).append(suffix);
         if (!labels.isEmpty()) {
             text.append('{').append(labels).append('}');
         }
@@ -83,19 +92,18 @@ public final class PrometheusWriter {
      *
      * @param labels the result of {@link #labels}, or empty
      */
-    public PrometheusWriter histogramSamples(
-            String name, String labels, DurationHistogram histogram) {
+    public PrometheusWriter histogramSamples(String labels, DurationHistogram histogram) {
+        DurationHistogram.Totals totals = histogram.totals();
+        Iterator<Double> bounds = totals.boundsSeconds().iterator();
         String others = labels.isEmpty() ? "" : labels + ",";
         long total = 0;
-        for (int bucket = 0; bucket < histogram.boundCount(); bucket++) {
-            total += histogram.count(bucket);
-            String bound = plain(histogram.boundSeconds(bucket));
-            sample(name + "_bucket", others + labels("le", bound), (double) total);
+        for (long count : totals.counts()) {
+            total += count;
+            String bound = bounds.hasNext() ? plain(bounds.next()) : "+Inf";
+            sample("_bucket", others + labels("le", bound), (double) total);
         }
-        total += histogram.count(histogram.boundCount());
-        sample(name + "_bucket", others + labels("le", "+Inf"), (double) total);
-        sample(name + "_sum", labels, histogram.sumSeconds());
-        return sample(name + "_count", labels, (double) total);
+        sample("_sum", labels, totals.sumNanos() / 1e9);
+        return sample("_count", labels, (double) total);
     }
 
     /** Formats alternating label names and values, without the surrounding braces. */

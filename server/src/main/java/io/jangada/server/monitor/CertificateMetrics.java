@@ -1,5 +1,7 @@
 package io.jangada.server.monitor;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.metrics.PrometheusWriter;
 import io.jangada.tls.Identity;
@@ -43,13 +45,13 @@ public record CertificateMetrics(SecurityConfig security) {
         Map<String, Long> series = new LinkedHashMap<>();
         for (X509Certificate certificate : certificates) {
             String labels =
-                    PrometheusWriter.labels(
+                    labels(
                             "use", use,
                             "subject", certificate.getSubjectX500Principal().getName(),
                             "serial", certificate.getSerialNumber().toString(16));
             series.merge(labels, certificate.getNotAfter().toInstant().getEpochSecond(), Math::max);
         }
-        series.forEach((labels, expiry) -> out.sample(NAME, labels, expiry.longValue()));
+        series.forEach((labels, expiry) -> out.sample(labels, expiry.longValue()));
     }
 
     private static List<X509Certificate> chain(X509ExtendedKeyManager keys) {

@@ -1,5 +1,7 @@
 package io.jangada.server.monitor;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import io.jangada.node.FollowerStatus;
 import io.jangada.server.metrics.PrometheusWriter;
 
@@ -17,11 +19,8 @@ final class FollowerMetrics {
                 "Number of committed entries that the follower has not reported as applied.");
         for (FollowerStatus follower : followers) {
             follower.appliedLag()
-                    .ifPresent(lag ->
-                            out.sample(
-                                    APPLY_LAG,
-                                    PrometheusWriter.labels("follower", follower.id().toString()),
-                                    lag));
+                    .ifPresent(
+                            lag -> out.sample(labels("follower", follower.id().toString()), lag));
         }
     }
 }

@@ -17,29 +17,15 @@ import java.util.function.Consumer;
 /**
  * Renders a member's {@code /metrics} page, under etcd's metric names where they exist. It counts
  * nothing itself, and reads every value at the time of the scrape.
+ *
+ * @param walWriteLatency the latency of write-ahead log writes, including their fsync
+ * @param otherSources components that write their own metrics
  */
-public final class MemberMetrics {
-    private final Replica replica;
-    private final AdmissionController admission;
-    private final DurationHistogram walWriteLatency;
-    private final List<Consumer<PrometheusWriter>> otherSources;
-
-    /**
-     * Creates the metrics of the member that {@code replica} belongs to.
-     *
-     * @param walWriteLatency the latency of write-ahead log writes, including their fsync
-     * @param otherSources components that write their own metrics
-     */
-    public MemberMetrics(
-            Replica replica,
-            AdmissionController admission,
-            DurationHistogram walWriteLatency,
-            List<Consumer<PrometheusWriter>> otherSources) {
-        this.replica = replica;
-        this.admission = admission;
-        this.walWriteLatency = walWriteLatency;
-        this.otherSources = List.copyOf(otherSources);
-    }
+public record MemberMetrics(
+        Replica replica,
+        AdmissionController admission,
+        DurationHistogram walWriteLatency,
+        List<Consumer<PrometheusWriter>> otherSources) {
 
     /** Returns all metrics in the Prometheus text format. */
     String render() {

@@ -1,5 +1,7 @@
 package io.jangada.server.monitor;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import io.jangada.server.memory.HeapShare;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
@@ -10,16 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** The metrics of the heap's shares, and of the memory account by kind. */
-public final class MemoryMetrics {
-    private final MemoryBudget budget;
-    private final MemoryAccount account;
-    private final LongSupplier raftBytes;
-
-    public MemoryMetrics(MemoryBudget budget, MemoryAccount account, LongSupplier raftBytes) {
-        this.budget = budget;
-        this.account = account;
-        this.raftBytes = raftBytes;
-    }
+public record MemoryMetrics(MemoryBudget budget, MemoryAccount account, LongSupplier raftBytes) {
 
     /** Writes the metrics to {@code out}. */
     public void write(PrometheusWriter out) {
@@ -27,22 +20,17 @@ public final class MemoryMetrics {
                 "jangada_memory_budget_bytes",
                 "The memory that the process stays within.",
                 budget.totalBytes());
-        String shares = "jangada_memory_heap_share_bytes";
-        out.beginGauge(shares, "The shares into which the heap is divided.");
+        out.beginGauge(
+                "jangada_memory_heap_share_bytes", "The shares into which the heap is divided.");
         for (HeapShare share : HeapShare.values()) {
-            out.sample(
-                    shares, PrometheusWriter.labels("share", share.label()), budget.bytesOf(share));
+            out.sample(labels("share", share.label()), budget.bytesOf(share));
         }
         out.gauge(
                 "jangada_memory_account_bytes",
                 "Memory that all kinds of use share.",
                 account.totalBytes());
-        String used = "jangada_memory_used_bytes";
-        byKind(out, used, "Memory in use, by kind.", account::usedBytes);
-        out.sample(
-                used,
-                PrometheusWriter.labels("kind", HeapShare.RAFT.label()),
-                raftBytes.getAsLong());
+        byKind(out, "jangada_memory_used_bytes", "Memory in use, by kind.", account::usedBytes);
+        out.sample(labels("kind", HeapShare.RAFT.label()), raftBytes.getAsLong());
         byKind(
                 out,
                 "jangada_memory_max_bytes",
@@ -67,8 +55,7 @@ public final class MemoryMetrics {
             PrometheusWriter out, String name, String help, ToLongFunction<MemoryKind> value) {
         out.beginGauge(name, help);
         for (MemoryKind kind : MemoryKind.values()) {
-            out.sample(
-                    name, PrometheusWriter.labels("kind", kind.label()), value.applyAsLong(kind));
+            out.sample(labels("kind", kind.label()), value.applyAsLong(kind));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.server.monitor;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import io.jangada.raft.ServerId;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.PrometheusWriter;
@@ -8,7 +10,6 @@ import io.jangada.transport.Traffic;
 
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.ToLongFunction;
 
 /** Exports the traffic, round-trip time and connection state of each peer. */
 public final class PeerMetrics {
@@ -48,59 +49,31 @@ public final class PeerMetrics {
                 "The total number of leader heartbeat send failures (likely overloaded from slow"
                         + " disk).",
                 heartbeats.lateHeartbeats());
-        write(
-                "sent_bytes_total",
-                "The total number of bytes sent to peers.",
-                "To",
-                traffic,
-                Traffic::sentBytes,
-                out);
-        write(
-                "received_bytes_total",
-                "The total number of bytes received from peers.",
-                "From",
-                traffic,
-                Traffic::receivedBytes,
-                out);
-        write(
-                "sent_failures_total",
-                "The total number of send failures from peers.",
-                "To",
-                traffic,
-                Traffic::droppedFrames,
-                out);
-        String name = PREFIX + "round_trip_time_seconds";
-        out.beginHistogram(name, "Round-Trip-Time histogram between peers");
-        roundTrips.forEach((peer, latency) ->
-                out.histogramSamples(
-                        name, PrometheusWriter.labels("To", peer.toString()), latency));
+        out.beginCounter(PREFIX + "sent_bytes_total", "The total number of bytes sent to peers.");
+        traffic.forEach(each -> out.sample(label("To", each), each.sentBytes()));
+        out.beginCounter(
+                PREFIX + "received_bytes_total", "The total number of bytes received from peers.");
+        traffic.forEach(each -> out.sample(label("From", each), each.receivedBytes()));
+        out.beginCounter(
+                PREFIX + "sent_failures_total", "The total number of send failures from peers.");
+        traffic.forEach(each -> out.sample(label("To", each), each.droppedFrames()));
+        out.beginHistogram(
+                PREFIX + "round_trip_time_seconds", "Round-Trip-Time histogram between peers");
+        roundTrips.forEach(
+                (peer, latency) -> out.histogramSamples(labels("To", peer.toString()), latency));
         writeActivePeers(traffic, out);
     }
 
-    private static void write(
-            String name,
-            String help,
-            String label,
-            List<Traffic> traffic,
-            ToLongFunction<Traffic> count,
-            PrometheusWriter out) {
-        out.beginCounter(PREFIX + name, help);
-        for (Traffic each : traffic) {
-            out.sample(
-                    PREFIX + name,
-                    PrometheusWriter.labels(label, each.peer().toString()),
-                    count.applyAsLong(each));
-        }
+    private static String label(String name, Traffic traffic) {
+        return labels(name, traffic.peer().toString());
     }
 
     private void writeActivePeers(List<Traffic> traffic, PrometheusWriter out) {
-        String name = "etcd_network_active_peers";
-        out.beginGauge(name, "The current number of active peer connections.");
+        out.beginGauge(
+                "etcd_network_active_peers", "The current number of active peer connections.");
         for (Traffic each : traffic) {
             out.sample(
-                    name,
-                    PrometheusWriter.labels(
-                            "Local", self.toString(), "Remote", each.peer().toString()),
+                    labels("Local", self.toString(), "Remote", each.peer().toString()),
                     each.isConnectedSince(System.nanoTime()) ? 1 : 0);
         }
     }

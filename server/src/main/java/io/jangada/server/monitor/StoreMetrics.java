@@ -6,14 +6,7 @@ import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.metrics.PrometheusWriter;
 
 /** The metrics of the storage engine. */
-public final class StoreMetrics {
-    private final DurableDatabase database;
-    private final StoreScrubber scrubber;
-
-    public StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
-        this.scrubber = scrubber;
-        this.database = database;
-    }
+public record StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
 
     public void write(PrometheusWriter out) {
         StorageEngine engine = database.store().engine();

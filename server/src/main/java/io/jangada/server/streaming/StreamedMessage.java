@@ -118,6 +118,13 @@ public final class StreamedMessage implements AutoCloseable {
         executor.execute(release);
     }
 
+    /** Releases a response of any type that will not be sent. */
+    public static void drop(@Nullable Object response) {
+        if (response instanceof StreamedMessage streamed) {
+            streamed.close();
+        }
+    }
+
     MessageLayout layout() {
         return layout;
     }

@@ -18,6 +18,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.server.backup.BackupFile;
+import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -368,8 +369,7 @@ final class SnapshotCommandTest {
     }
 
     private ClusterRecord restored(ServerConfig config, long revisionBump) throws Exception {
-        return new ServerRestore(config, BackupFile.read(backup, true, _ -> {}), revisionBump)
-                .run(_ -> {});
+        return restoreOf(config, BackupFile.read(backup, true, _ -> {}), revisionBump).run(_ -> {});
     }
 
     /** Members belong to the same cluster exactly if they have the same backup and flags. */
@@ -404,7 +404,7 @@ final class SnapshotCommandTest {
             }
             assertThat(Files.readAllBytes(file)).isNotEqualTo(bytes);
             ClusterRecord other =
-                    new ServerRestore(config("three"), BackupFile.read(file, true, _ -> {}), 0)
+                    restoreOf(config("three"), BackupFile.read(file, true, _ -> {}), 0)
                             .run(_ -> {});
             assertThat(other.clusterId()).isNotEqualTo(one.clusterId());
         }
@@ -542,7 +542,7 @@ final class SnapshotCommandTest {
     void reportsADirectoryThatCannotBeCreated() throws Exception {
         Files.writeString(folder.resolve("a"), "a file");
         ServerRestore restore =
-                new ServerRestore(config("a/data"), BackupFile.read(backup, true, _ -> {}), 0);
+                restoreOf(config("a/data"), BackupFile.read(backup, true, _ -> {}), 0);
         assertThatThrownBy(() -> restore.run(_ -> {}))
                 .isInstanceOf(StartupException.class)
                 .hasMessageStartingWith("cannot create data directory " + folder.resolve("a/data"));
@@ -553,7 +553,7 @@ final class SnapshotCommandTest {
     void serverRejectsAnUnfinishedRestore() throws Exception {
         ServerConfig config = config("half");
         Path copy = Files.copy(backup, folder.resolve("copy"));
-        ServerRestore restore = new ServerRestore(config, BackupFile.read(copy, true, _ -> {}), 0);
+        ServerRestore restore = restoreOf(config, BackupFile.read(copy, true, _ -> {}), 0);
         Files.delete(copy);
         assertThatThrownBy(() -> restore.run(_ -> {}))
                 .isInstanceOf(StartupException.class)
@@ -576,7 +576,7 @@ final class SnapshotCommandTest {
     void corruptionDuringRestoreLeavesItUnfinished() throws Exception {
         ServerConfig config = config("half");
         Path copy = Files.copy(backup, folder.resolve("copy"));
-        ServerRestore restore = new ServerRestore(config, BackupFile.read(copy, true, _ -> {}), 0);
+        ServerRestore restore = restoreOf(config, BackupFile.read(copy, true, _ -> {}), 0);
         byte[] bytes = Files.readAllBytes(copy);
         bytes[600] ^= 1;
         Files.write(copy, bytes);
@@ -599,5 +599,15 @@ final class SnapshotCommandTest {
                                         "--initial-advertise-peer-urls=http://x:1")
                                 .err())
                 .contains("but --initial-advertise-peer-urls is http://x:1");
+    }
+
+    private static ServerRestore restoreOf(ServerConfig config, RestoreSource backup, long bump) {
+        return new ServerRestore(
+                config.dataDir(),
+                config.cluster(),
+                config.name(),
+                backup,
+                bump,
+                config.maxClusterVersion());
     }
 }

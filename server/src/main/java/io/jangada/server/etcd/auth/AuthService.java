@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.auth;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.stub.StreamObserver;
@@ -47,9 +46,9 @@ import io.jangada.kv.Span;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
@@ -126,7 +125,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             StreamObserver<T> out,
             BiFunction<Caller, AuthStore.State, @Nullable Refusal> check,
             BiFunction<ResponseHeader, AuthStore.State, T> response) {
-        Caller caller = AuthenticationInterceptor.caller(CallContext.current());
+        Caller caller = CallContext.current().caller();
         executor.respondLinearizable(
                 out,
                 () -> {
@@ -135,8 +134,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                     if (refusal != null) {
                         throw EtcdError.of(refusal).exception();
                     }
-                    return response.apply(
-                            executor.header(executor.replica().store().revision()), state);
+                    return response.apply(executor.header(), state);
                 });
     }
 
@@ -153,7 +151,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             StreamObserver<T> out,
             Function<ResponseHeader, T> response) {
         CallContext call = CallContext.current();
-        Refusal refusal = auth.get().checkRoot(AuthenticationInterceptor.caller(call));
+        Refusal refusal = auth.get().checkRoot(call.caller());
         if (refusal != null) {
             executor.rejectAuthChange(
                     call, refusal, out, done -> response.apply(executor.header(done.revision())));
@@ -313,12 +311,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     private static Permission permission(io.jangada.kv.auth.Permission permission) {
         return Permission.newBuilder()
-                .setPermType(
-                        switch (permission.type()) {
-                            case READ -> Permission.Type.READ;
-                            case WRITE -> Permission.Type.WRITE;
-                            case READWRITE -> Permission.Type.READWRITE;
-                        })
+                .setPermType(Permission.Type.valueOf(permission.type().name()))
                 .setKey(ResponseMapper.bytes(permission.span().key().buffer()))
                 .setRangeEnd(ResponseMapper.bytes(permission.span().end().buffer()))
                 .build();
@@ -336,11 +329,6 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                                 .build());
     }
 
-    private static Span span(ByteString key, ByteString end) {
-        return Span.of(
-                Key.copyOf(key.asReadOnlyByteBuffer()), Key.copyOf(end.asReadOnlyByteBuffer()));
-    }
-
     @Override
     public void roleGrantPermission(
             AuthRoleGrantPermissionRequest request,
@@ -350,17 +338,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             out.onError(EtcdError.PERMISSION_NOT_GIVEN.exception());
             return;
         }
-        io.jangada.kv.auth.Permission.Type type =
-                switch (wanted.getPermType()) {
-                    case READ -> io.jangada.kv.auth.Permission.Type.READ;
-                    case WRITE -> io.jangada.kv.auth.Permission.Type.WRITE;
-                    case READWRITE, UNRECOGNIZED -> io.jangada.kv.auth.Permission.Type.READWRITE;
-                };
+        var type = io.jangada.kv.auth.Permission.Type.valueOf(wanted.getPermType().name());
         change(
                 new AuthCommand.GrantPermission(
                         request.getName(),
                         new io.jangada.kv.auth.Permission(
-                                span(wanted.getKey(), wanted.getRangeEnd()), type)),
+                                RequestMapper.span(wanted.getKey(), wanted.getRangeEnd()), type)),
                 out,
                 header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build());
     }
@@ -371,7 +354,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             StreamObserver<AuthRoleRevokePermissionResponse> out) {
         change(
                 new AuthCommand.RevokePermission(
-                        request.getRole(), span(request.getKey(), request.getRangeEnd())),
+                        request.getRole(),
+                        RequestMapper.span(request.getKey(), request.getRangeEnd())),
                 out,
                 header -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build());
     }

@@ -222,7 +222,7 @@ final class LoginHandler {
 
     private AuthenticateResponse response(String token) {
         return AuthenticateResponse.newBuilder()
-                .setHeader(executor.header(executor.replica().store().revision()))
+                .setHeader(executor.header())
                 .setToken(token)
                 .build();
     }

@@ -14,7 +14,6 @@ import io.jangada.api.etcdserverpb.MemberRemoveResponse;
 import io.jangada.api.etcdserverpb.MemberUpdateRequest;
 import io.jangada.api.etcdserverpb.MemberUpdateResponse;
 import io.jangada.embedded.internal.membership.MembershipChange;
-import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -165,19 +164,11 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
         if (request.getLinearizable()) {
-            executor.readLinearizable(true, ClusterService::emptyResult, out, _ -> list());
+            executor.readLinearizable(true, out, this::list);
         } else {
             out.onNext(list());
             out.onCompleted();
         }
-    }
-
-    /**
-     * Returns a dummy result. The member list is not in the store, and is read when the response is
-     * built.
-     */
-    private static Result emptyResult() {
-        return new Result.RangeResult(0, List.of(), false, 0);
     }
 
     private MemberListResponse list() {

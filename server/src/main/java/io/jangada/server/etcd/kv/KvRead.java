@@ -11,8 +11,6 @@ import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -44,7 +42,6 @@ final class KvRead {
     private final KvResponder<?> responder;
     private final CallContext call;
     private final Operation operation;
-    private final Guard guard;
     private final Caller caller;
     private final ResponseReservation reservation;
     private final boolean singleKeys;
@@ -55,12 +52,11 @@ final class KvRead {
     /**
      * @param operation a valid {@link Range} or read-only {@link Txn}
      */
-    KvRead(KvResponder<?> responder, Operation operation, Guard guard) {
+    KvRead(KvResponder<?> responder, Operation operation) {
         this.responder = responder;
         this.call = responder.call;
         this.operation = operation;
-        this.guard = guard;
-        this.caller = AuthenticationInterceptor.caller(call);
+        this.caller = call.caller();
         this.reservation = new ResponseReservation(call, responder.out, this::startOnEventLoop);
         this.singleKeys = readsSingleKeys(operation);
     }
@@ -92,7 +88,7 @@ final class KvRead {
             budget.sortInPasses();
         }
         // A read has no leases, so the check does not touch the store.
-        Refusal denied = guard.checkOperation(caller, operation, store);
+        Refusal denied = responder.executor.guard().checkOperation(caller, operation, store);
         switch (denied != null ? denied : executeCharged(store, budget, mayBlock)) {
             case null ->
                     responder.executor.readers().readKeys(call, responder.out, () -> read(true));

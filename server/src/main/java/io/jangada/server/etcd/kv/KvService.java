@@ -26,10 +26,6 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Rules;
 import io.jangada.kv.Txn;
-import io.jangada.kv.auth.Guard;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
@@ -47,12 +43,10 @@ import java.util.function.BiFunction;
  */
 public final class KvService extends KVGrpc.KVImplBase {
     private final RequestExecutor executor;
-    private final Guard guard;
     private final CompactionProgress compactions;
 
-    public KvService(RequestExecutor executor, Guard guard, CompactionProgress compactions) {
+    public KvService(RequestExecutor executor, CompactionProgress compactions) {
         this.executor = executor;
-        this.guard = guard;
         this.compactions = compactions;
     }
 
@@ -147,28 +141,13 @@ public final class KvService extends KVGrpc.KVImplBase {
         CallContext call = CallContext.current();
         RangeStream stream =
                 new RangeStream(
-                        executor,
-                        range,
-                        () ->
-                                guard.checkOperation(
-                                        AuthenticationInterceptor.caller(call),
-                                        range,
-                                        executor.replica().store()),
-                        (ServerCallStreamObserver<RangeStreamResponse>) out);
+                        executor, range, (ServerCallStreamObserver<RangeStreamResponse>) out);
+
         if (serializable) {
             stream.start();
-            return;
+        } else {
+            executor.afterRead(call, stream::fail, stream::start);
         }
-        executor.replica()
-                .read(outcome ->
-                        call.eventLoop()
-                                .execute(() -> {
-                                    switch (outcome) {
-                                        case ReadOutcome.Ready _ -> stream.start();
-                                        case ReadOutcome.Refused(Reason reason) ->
-                                                stream.fail(EtcdError.of(reason));
-                                    }
-                                }));
     }
 
     @Override
@@ -206,7 +185,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             Operation operation,
             StreamObserver<T> out,
             BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
-        KvRead read = new KvRead(new KvResponder<>(executor, out, toResponse), operation, guard);
+        KvRead read = new KvRead(new KvResponder<>(executor, out, toResponse), operation);
         if (serializable) {
             read.startOnEventLoop();
         } else {

@@ -22,10 +22,7 @@ import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * Streams a range in chunks, all at one revision. A chunk is read only when the client can take it,
@@ -43,7 +40,6 @@ final class RangeStream {
 
     private final RequestExecutor executor;
     private final Range range;
-    private final Supplier<@Nullable Refusal> denial;
     private final ServerCallStreamObserver<RangeStreamResponse> out;
     private final CallContext call = CallContext.current();
 
@@ -65,16 +61,13 @@ final class RangeStream {
 
     /**
      * @param range a range in key order, without filters
-     * @param denial returns why the caller may not read the range, or null; checked for each chunk
      */
     RangeStream(
             RequestExecutor executor,
             Range range,
-            Supplier<@Nullable Refusal> denial,
             ServerCallStreamObserver<RangeStreamResponse> out) {
         this.executor = executor;
         this.range = range;
-        this.denial = denial;
         this.out = out;
         this.reservation = new ResponseReservation(call, out, this::startRead);
         this.remainingSpan = range.span();
@@ -130,11 +123,12 @@ final class RangeStream {
     }
 
     private Chunk readChunk() {
-        Refusal refusal = denial.get();
+        Store store = executor.replica().store();
+        // A permission may be revoked between two chunks.
+        Refusal refusal = executor.guard().checkOperation(call.caller(), range, store);
         if (refusal != null) {
             throw EtcdError.of(refusal).exception();
         }
-        Store store = executor.replica().store();
         try (Pin pin = store.pin(revision)) {
             if (pin == null) {
                 throw EtcdError.COMPACTED.exception();

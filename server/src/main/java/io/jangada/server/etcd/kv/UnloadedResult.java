@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /**
  * The result of a write without its long values, which stay pinned in the store while the response
@@ -35,7 +34,7 @@ final class UnloadedResult implements AutoCloseable {
      * @param result has all its pairs on the heap
      */
     UnloadedResult(Result.Answer result, Store store) {
-        outline = mapPairs(result, pair -> unload(pair, store));
+        outline = ResultMemory.mapPairs(result, pair -> unload(pair, store));
     }
 
     private KeyValue unload(KeyValue pair, Store store) {
@@ -46,14 +45,7 @@ final class UnloadedResult implements AutoCloseable {
         if (pin == null) {
             return pair;
         }
-        KeyValue withoutValue =
-                new KeyValue(
-                        pair.key(),
-                        pair.createRevision(),
-                        pair.modRevision(),
-                        pair.version(),
-                        Value.EMPTY,
-                        pair.lease());
+        KeyValue withoutValue = ResultMemory.withValue(pair, Value.EMPTY);
         pins.put(withoutValue, pin);
         return withoutValue;
     }
@@ -84,38 +76,12 @@ final class UnloadedResult implements AutoCloseable {
             }
             loaded.put(pair, found.getFirst());
         }
-        return mapPairs(outline, pair -> loaded.getOrDefault(pair, pair));
+        return ResultMemory.mapPairs(outline, pair -> loaded.getOrDefault(pair, pair));
     }
 
     @Override
     public synchronized void close() {
         closed = true;
         pins.values().forEach(Pin::close);
-    }
-
-    private static Result.Answer mapPairs(Result.Answer result, UnaryOperator<KeyValue> mapper) {
-        return switch (result) {
-            case Result.PutResult put ->
-                    put.prev() == null
-                            ? put
-                            : new Result.PutResult(put.revision(), mapper.apply(put.prev()));
-            case Result.DeleteResult delete ->
-                    new Result.DeleteResult(
-                            delete.revision(),
-                            delete.deleted(),
-                            delete.prevs().stream().map(mapper).toList());
-            case Result.RangeResult range ->
-                    new Result.RangeResult(
-                            range.revision(),
-                            range.kvs().stream().map(mapper).toList(),
-                            range.more(),
-                            range.count());
-            case Result.TxnResult txn ->
-                    new Result.TxnResult(
-                            txn.revision(),
-                            txn.succeeded(),
-                            txn.results().stream().map(each -> mapPairs(each, mapper)).toList());
-            case Result.CompactResult _, Result.Done _ -> result;
-        };
     }
 }

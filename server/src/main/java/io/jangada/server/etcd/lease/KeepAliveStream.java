@@ -8,8 +8,6 @@ import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -47,7 +45,6 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private final RequestExecutor executor;
     private final LeaseRenewalBatcher renewals;
-    private final Guard guard;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
     private final CallContext call;
     private final Executor loop;
@@ -73,11 +70,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     KeepAliveStream(
             RequestExecutor executor,
             LeaseRenewalBatcher renewals,
-            Guard guard,
             StreamObserver<LeaseKeepAliveResponse> out) {
         this.executor = executor;
         this.renewals = renewals;
-        this.guard = guard;
         this.out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) out;
         this.call = CallContext.current();
         this.memory = new RenewalMemory(call.memory().client());
@@ -100,8 +95,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             return;
         }
         Store store = executor.replica().store();
-        Caller caller = AuthenticationInterceptor.callerOrNull(call);
-        if (caller == null && guard.isEnabled()) {
+        Caller caller = call.callerOrNull();
+        if (caller == null && executor.guard().isEnabled()) {
             fail(EtcdError.INVALID_TOKEN);
             return;
         }
@@ -111,7 +106,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         unanswered++;
         reading = false;
         Caller user = Objects.requireNonNullElse(caller, Caller.ANONYMOUS);
-        if (!guard.isEnabled()) {
+        if (!executor.guard().isEnabled()) {
             renew(renewal);
         } else if (executor.replica().activeStore().strategy().readsMayBlock()) {
             // The check reads keys of the lease.
@@ -138,8 +133,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private Status checkPermission(Caller user, long id) {
         try {
-            Refusal refusal = guard.checkLeaseWrite(user, id, executor.replica().store());
-            return refusal == null ? Status.OK : EtcdError.of(refusal).exception().getStatus();
+            Refusal refusal =
+                    executor.guard().checkLeaseWrite(user, id, executor.replica().store());
+            return refusal == null ? Status.OK : EtcdError.of(refusal).status();
         } catch (RuntimeException | OutOfMemoryError fault) {
             return StoreReaders.statusOf(fault);
         }

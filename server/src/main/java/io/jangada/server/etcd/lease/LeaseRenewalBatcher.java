@@ -136,10 +136,6 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         }
     }
 
-    private static void finish(PendingQuery pending, long result) {
-        pending.callback.accept(result);
-    }
-
     /** The queries that go to the leader together. */
     private final class LeaderBatch {
         private final List<PendingQuery> queries;
@@ -203,9 +199,9 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             for (int i = 0; i < batch.queries.size(); i++) {
                 PendingQuery each = batch.queries.get(i);
                 if (results != null && results[i] != LeaseExpirer.RETRY) {
-                    finish(each, results[i]);
+                    each.callback.accept(results[i]);
                 } else if (now - each.deadlineNanos >= 0) {
-                    finish(each, UNKNOWN);
+                    each.callback.accept(UNKNOWN);
                 } else {
                     retryQueue.waiting.add(each);
                 }
@@ -222,8 +218,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         }
 
         private void abandon() {
-            waiting.forEach(each -> finish(each, UNKNOWN));
-            inFlight.forEach(batch -> batch.queries.forEach(each -> finish(each, UNKNOWN)));
+            waiting.forEach(each -> each.callback.accept(UNKNOWN));
+            inFlight.forEach(batch -> batch.queries.forEach(each -> each.callback.accept(UNKNOWN)));
             waiting = new ArrayList<>();
             inFlight.clear();
         }

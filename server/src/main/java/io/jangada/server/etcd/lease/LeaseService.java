@@ -19,10 +19,6 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
-import io.jangada.kv.auth.Guard;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -42,12 +38,10 @@ import java.util.function.Function;
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final RequestExecutor executor;
     private final LeaseRenewalBatcher renewals;
-    private final Guard guard;
 
-    public LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals, Guard guard) {
+    public LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals) {
         this.executor = executor;
         this.renewals = renewals;
-        this.guard = guard;
     }
 
     @Override
@@ -99,14 +93,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         return OpenCalls.startStream(
                 out,
                 RenewalMemory.INCLUDED_BYTES,
-                () -> new KeepAliveStream(executor, renewals, guard, out));
+                () -> new KeepAliveStream(executor, renewals, out));
     }
 
     @Override
     public void leaseTimeToLive(
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> out) {
         CallContext call = CallContext.current();
-        Refusal refusal = executor.checkAuthenticated(AuthenticationInterceptor.caller(call));
+        Refusal refusal = executor.checkAuthenticated(call.caller());
         if (refusal != null) {
             out.onError(EtcdError.of(refusal).exception());
             return;
@@ -122,17 +116,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         return;
                     }
                     // The leader has the lease. Wait until this member's store has it too.
-                    executor.replica()
-                            .read(outcome ->
-                                    loop.execute(() -> {
-                                        switch (outcome) {
-                                            case ReadOutcome.Ready _ ->
-                                                    respondWithTimeToLive(
-                                                            call, request, seconds, out);
-                                            case ReadOutcome.Refused(Reason reason) ->
-                                                    out.onError(EtcdError.of(reason).exception());
-                                        }
-                                    }));
+                    executor.afterRead(
+                            call,
+                            error -> out.onError(error.exception()),
+                            () -> respondWithTimeToLive(call, request, seconds, out));
                 });
     }
 
@@ -178,8 +165,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /** Throws the call's error unless its user may read all keys of these leases. */
     private void checkRead(CallContext call, List<Long> leases, Store store) {
-        Refusal refusal =
-                guard.checkLeaseRead(AuthenticationInterceptor.caller(call), leases, store);
+        Refusal refusal = executor.guard().checkLeaseRead(call.caller(), leases, store);
         if (refusal != null) {
             throw EtcdError.of(refusal).exception();
         }
@@ -204,7 +190,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             return;
         }
         long[] ids = LeaseOrder.idsByExpiry(leases);
-        checkRead(call, guard.isEnabled() ? Arrays.stream(ids).boxed().toList() : List.of(), store);
+        checkRead(
+                call,
+                executor.guard().isEnabled() ? Arrays.stream(ids).boxed().toList() : List.of(),
+                store);
         LeaseLeasesResponse head =
                 LeaseLeasesResponse.newBuilder()
                         .setHeader(executor.header(store.revision()))

@@ -1,8 +1,8 @@
 package io.jangada.server.etcd.lease;
 
+import io.jangada.server.memory.BatchedReservation;
 import io.jangada.server.memory.ClientMemory;
 import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.RunningCharge;
 
 /**
  * The memory of one stream's pending renewals, which may outlive the call. They use the reserve
@@ -17,16 +17,16 @@ final class RenewalMemory {
 
     private static final int STEP_BYTES = 8 * RENEWAL_BYTES;
 
-    private final RunningCharge ordinary;
-    private final RunningCharge reserve;
+    private final BatchedReservation ordinary;
+    private final BatchedReservation reserve;
     private int count;
     private int countInReserve;
 
     RenewalMemory(ClientMemory client) {
         ordinary =
-                new RunningCharge(
+                new BatchedReservation(
                         client.newReservation(MemoryKind.STREAMS), INCLUDED_BYTES, STEP_BYTES);
-        reserve = new RunningCharge(client.newReservation(MemoryKind.RESERVE), 0, 0);
+        reserve = new BatchedReservation(client.newReservation(MemoryKind.RESERVE), 0, 0);
     }
 
     /** Reserves one more renewal, if there is room. */

@@ -1,13 +1,18 @@
 package io.jangada.server.etcd.lock;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
 import io.jangada.api.v3electionpb.LeaderResponse;
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
+import io.jangada.kv.Store;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
@@ -20,6 +25,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.HeapCost;
@@ -30,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * An Observe call: streams the current leader of an election and each value that it proclaims. A
@@ -49,11 +53,9 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     private final WatchDispatcher dispatcher;
     private final ServerCallStreamObserver<LeaderResponse> out;
     private final Span span;
-    private final Function<Caller, Result> readLeaderKey;
     private final CallContext call = CallContext.current();
     private final Executor loop;
     private final Executor reader;
-    private final Supplier<@Nullable Refusal> denial;
 
     private Caller caller;
     private @Nullable CandidateListener listener;
@@ -76,26 +78,16 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     /** The size of the response for which there was no room, until that room is used. */
     private int wantedBytes;
 
-    /**
-     * @param span the keys of all candidates
-     * @param readLeaderKey reads the leader's key on behalf of a caller
-     * @param denial returns why the caller may no longer observe the election, or null
-     */
     ElectionObserver(
             RequestExecutor executor,
             WatchDispatcher dispatcher,
-            ServerCallStreamObserver<LeaderResponse> out,
-            Span span,
-            Caller caller,
-            Function<Caller, Result> readLeaderKey,
-            Supplier<@Nullable Refusal> denial) {
+            StreamObserver<LeaderResponse> client,
+            ByteString name) {
         this.executor = executor;
         this.dispatcher = dispatcher;
-        this.out = out;
-        this.span = span;
-        this.caller = caller;
-        this.readLeaderKey = readLeaderKey;
-        this.denial = denial;
+        this.out = (ServerCallStreamObserver<LeaderResponse>) client;
+        this.span = LockWaiter.keysUnder(name);
+        this.caller = call.caller();
         this.loop = call.eventLoop();
         this.reader = call.blockingExecutor();
         out.setOnReadyHandler(() -> loop.execute(this::flush));
@@ -115,7 +107,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
 
     /** Returns whether the caller may still observe the election, and ends the call if not. */
     private boolean enforcePermission() {
-        Refusal refusal = denial.get();
+        Refusal refusal = executor.guard().checkExistingWatch(caller.name(), span);
         if (refusal != null) {
             fail(EtcdError.of(refusal));
         }
@@ -149,12 +141,21 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     /** Reads the leader's key, and returns the next step for the event loop. */
     private Runnable read(Caller user) {
         try {
-            Result found = readLeaderKey.apply(user);
+            Result found = readLeaderKey(executor, user, span);
             return () -> onLeaderRead(found);
         } catch (RuntimeException | OutOfMemoryError fault) {
             Status status = StoreReaders.statusOf(fault);
             return () -> fail(status);
         }
+    }
+
+    /** Reads the oldest of the candidates' keys. The caller needs permission to read them all. */
+    static Result readLeaderKey(RequestExecutor executor, Caller caller, Span candidates) {
+        Range.Sort sort = new Range.Sort(Range.Order.ASCENDING, Range.Target.CREATE);
+        Range oldest = Range.of(candidates).sort(sort).limit(1);
+        Store store = executor.replica().store();
+        Refusal refusal = executor.guard().checkOperation(caller, oldest, store);
+        return refusal != null ? refusal : store.range(oldest);
     }
 
     private void onLeaderRead(Result result) {
@@ -235,13 +236,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     }
 
     private static KeyValue withoutValue(KeyValue kv) {
-        return new KeyValue(
-                kv.key(),
-                kv.createRevision(),
-                kv.modRevision(),
-                kv.version(),
-                Value.EMPTY,
-                kv.lease());
+        return ResultMemory.withValue(kv, Value.EMPTY);
     }
 
     private void sendLeader(KeyValue kv, long revision) {
@@ -289,7 +284,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     }
 
     private void fail(EtcdError error) {
-        fail(error.exception().getStatus());
+        fail(error.status());
     }
 
     private void fail(Status status) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.CampaignResponse;
@@ -21,19 +20,16 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
-import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
 import java.util.List;
@@ -46,14 +42,12 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final LockClaims claims;
-    private final Guard guard;
 
     public ElectionService(
-            RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims, Guard guard) {
+            RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims) {
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.claims = claims;
-        this.guard = guard;
     }
 
     @Override
@@ -146,12 +140,16 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        Caller caller = AuthenticationInterceptor.caller(CallContext.current());
+        Caller caller = CallContext.current().caller();
         executor.readLinearizable(
                 false,
-                () -> readLeaderKey(caller, request.getName()),
                 out,
-                result -> {
+                () -> {
+                    Span candidates = LockWaiter.keysUnder(request.getName());
+                    Result result = ElectionObserver.readLeaderKey(executor, caller, candidates);
+                    if (result instanceof Refusal refusal) {
+                        throw EtcdError.of(refusal).exception();
+                    }
                     Result.RangeResult found = (Result.RangeResult) result;
                     if (found.kvs().isEmpty()) {
                         throw unknown("election: no leader");
@@ -163,33 +161,9 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 });
     }
 
-    /**
-     * Reads the leader's key, the oldest under {@code name}. The caller needs permission to read
-     * all keys under that name.
-     */
-    private Result readLeaderKey(Caller caller, ByteString name) {
-        Range.Sort sort = new Range.Sort(Range.Order.ASCENDING, Range.Target.CREATE);
-        Range oldest = Range.of(LockWaiter.keysUnder(name)).sort(sort).limit(1);
-        Store store = executor.replica().store();
-        Refusal refusal = guard.checkOperation(caller, oldest, store);
-        return refusal != null ? refusal : store.range(oldest);
-    }
-
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> out) {
-        CallContext call = CallContext.current();
-        Caller caller = AuthenticationInterceptor.caller(call);
-        ByteString name = request.getName(); // The call must not keep the rest of the request.
-        Span span = LockWaiter.keysUnder(name);
-        new ElectionObserver(
-                        executor,
-                        dispatcher,
-                        (ServerCallStreamObserver<LeaderResponse>) out,
-                        span,
-                        caller,
-                        user -> readLeaderKey(user, name),
-                        () -> guard.checkExistingWatch(caller.name(), span))
-                .start();
+        new ElectionObserver(executor, dispatcher, out, request.getName()).start();
     }
 
     private static StatusRuntimeException noLeaderKey() {

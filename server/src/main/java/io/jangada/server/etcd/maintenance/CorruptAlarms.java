@@ -8,11 +8,8 @@ import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
 import io.jangada.node.Outcome;
-import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
@@ -25,12 +22,10 @@ import java.util.concurrent.Executor;
 final class CorruptAlarms {
     private final RequestExecutor executor;
     private final Replica replica;
-    private final Guard guard;
 
-    CorruptAlarms(RequestExecutor executor, Guard guard) {
+    CorruptAlarms(RequestExecutor executor) {
         this.executor = executor;
         this.replica = executor.replica();
-        this.guard = guard;
     }
 
     /** Returns the known alarm of {@code member}, or those of all members for 0. */
@@ -47,19 +42,19 @@ final class CorruptAlarms {
 
     /** Responds with the alarms that it has cleared. */
     void disarm(long member, StreamObserver<AlarmResponse> out) {
-        Caller caller = AuthenticationInterceptor.caller(CallContext.current());
-        Executor loop = CallContext.current().eventLoop();
-        replica.read(read ->
-                loop.execute(() -> {
-                    Refusal denied = guard.checkRoot(caller);
-                    if (read instanceof ReadOutcome.Refused(Reason reason)) {
-                        out.onError(EtcdError.of(reason).exception());
-                    } else if (denied != null) {
+        CallContext call = CallContext.current();
+        Caller caller = call.caller();
+        executor.afterRead(
+                call,
+                error -> out.onError(error.exception()),
+                () -> {
+                    Refusal denied = executor.guard().checkRoot(caller);
+                    if (denied != null) {
                         out.onError(EtcdError.of(denied).exception());
                     } else {
-                        propose(member, loop, out);
+                        propose(member, call.eventLoop(), out);
                     }
-                }));
+                });
     }
 
     private void propose(long member, Executor loop, StreamObserver<AlarmResponse> out) {
@@ -83,7 +78,7 @@ final class CorruptAlarms {
     private void respond(List<AlarmMember> alarms, StreamObserver<AlarmResponse> out) {
         out.onNext(
                 AlarmResponse.newBuilder()
-                        .setHeader(executor.header(replica.store().revision()))
+                        .setHeader(executor.header())
                         .addAllAlarms(alarms)
                         .build());
         out.onCompleted();

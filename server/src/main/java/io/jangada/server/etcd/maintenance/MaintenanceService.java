@@ -27,7 +27,6 @@ import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
@@ -36,7 +35,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.backup.BackupSpool;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupPolicy;
@@ -52,15 +50,13 @@ import java.util.concurrent.CompletableFuture;
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final RequestExecutor executor;
-    private final Guard guard;
     private final Replica replica;
     private final BackupSender backups;
     private final BackupFormat backupFormat;
     private final StoreHasher hasher;
     private final CorruptAlarms corruptAlarms;
 
-    public MaintenanceService(RequestExecutor executor, Guard guard, BackupSettings settings) {
-        this.guard = guard;
+    public MaintenanceService(RequestExecutor executor, BackupSettings settings) {
         this.executor = executor;
         this.replica = executor.replica();
         this.backups =
@@ -72,7 +68,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         BackupLog.of(replica));
         this.backupFormat = settings.format();
         this.hasher = new StoreHasher(replica::snapshot);
-        this.corruptAlarms = new CorruptAlarms(executor, guard);
+        this.corruptAlarms = new CorruptAlarms(executor);
     }
 
     /** Returns this service such that a Snapshot call can choose the backup's format. */
@@ -86,7 +82,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         ServerId leader = status.leader();
         StatusResponse.Builder answer =
                 StatusResponse.newBuilder()
-                        .setHeader(executor.header(replica.store().revision()))
+                        .setHeader(executor.header())
                         .setVersion(ReportedVersions.SERVER)
                         .setStorageVersion(ReportedVersions.STORAGE)
                         .setDbSize(replica.storeBytes())
@@ -221,11 +217,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             executor.propose(new Disarm(), out, result -> alarms(full, owner, result.revision()));
             return;
         }
-        Caller caller = AuthenticationInterceptor.caller(CallContext.current());
+        Caller caller = CallContext.current().caller();
         executor.respondLinearizable(
                 out,
                 () -> {
-                    io.jangada.kv.Refusal denied = guard.checkRoot(caller);
+                    io.jangada.kv.Refusal denied = executor.guard().checkRoot(caller);
                     if (denied != null) {
                         throw EtcdError.of(denied).exception();
                     }

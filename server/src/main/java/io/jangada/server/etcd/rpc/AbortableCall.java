@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -126,42 +127,22 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * Forwards events to the service. After an abort, the service receives only the cancellation.
      */
-    private final class AbortAwareListener extends ServerCall.Listener<Q> {
+    private final class AbortAwareListener extends ForwardingServerCallListener<Q> {
         @Override
-        public void onMessage(Q message) {
-            if (!isAborted()) {
-                service.onMessage(message);
-            }
-        }
-
-        @Override
-        public void onHalfClose() {
-            if (!isAborted()) {
-                service.onHalfClose();
-            }
-        }
-
-        @Override
-        public void onReady() {
-            if (!isAborted()) {
-                service.onReady();
-            }
+        protected ServerCall.Listener<Q> delegate() {
+            return isAborted() ? new ServerCall.Listener<>() {} : service;
         }
 
         @Override
         public void onCancel() {
             finish();
-            if (!isAborted()) {
-                service.onCancel();
-            }
+            super.onCancel();
         }
 
         @Override
         public void onComplete() {
             finish();
-            if (!isAborted()) {
-                service.onComplete();
-            }
+            super.onComplete();
         }
     }
 }

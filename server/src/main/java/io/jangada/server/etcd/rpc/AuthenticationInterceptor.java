@@ -21,6 +21,7 @@ import java.security.cert.X509Certificate;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -87,21 +88,6 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         this.diskFull = diskFull;
     }
 
-    /**
-     * Returns the caller, {@link Caller#ANONYMOUS} if the call has no credentials, or null if its
-     * token is invalid or expired.
-     */
-    public static @Nullable Caller callerOrNull(CallContext call) {
-        CallerSource session = call.callerSource;
-        return session == null ? Caller.ANONYMOUS : session.caller();
-    }
-
-    /** Like {@link #callerOrNull}, but returns {@link Caller#ANONYMOUS} for an invalid token. */
-    public static Caller caller(CallContext call) {
-        Caller claimed = callerOrNull(call);
-        return claimed == null ? Caller.ANONYMOUS : claimed;
-    }
-
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
@@ -122,20 +108,13 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                     && tokens.caller(token) == null
                     && tokens.isAheadOfApplied(token)
                     && !ignoresToken(call)) {
-                HeldCall<Q> held = new HeldCall<>(call);
-                Runnable resume =
-                        () -> held.resume(() -> startIfTokenValid(call, metadata, next, token));
-                linearizableRead.accept(outcome ->
-                        held.onEventLoop(() -> {
-                            // A member that is cut off cannot tell whether the token is invalid.
-                            if (outcome instanceof ReadOutcome.Refused(Reason reason)
-                                    && isTokenRejected(call, token)) {
-                                held.reject(EtcdError.of(reason));
-                            } else {
-                                resume.run();
-                            }
-                        }));
-                return held;
+                // A member that is cut off cannot tell whether the token is invalid.
+                return startAfterRead(
+                        call,
+                        failure ->
+                                isTokenRejected(call, token)
+                                        ? orInvalidToken(failure).reject(call)
+                                        : next.startCall(call, metadata));
             }
             return startIfTokenValid(call, metadata, next, token);
         }
@@ -161,7 +140,12 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         }
         if (issuedHere && diskFull.getAsBoolean()) {
             context.callerSource = source;
-            return startOnceConfirmed(call, metadata, next, source);
+            return startAfterRead(
+                    call,
+                    failure ->
+                            failure != null || source.caller() == null
+                                    ? orInvalidToken(failure).reject(call)
+                                    : next.startCall(call, metadata));
         }
         context.callerSource = () -> null;
         if (context.clientKind() == ClientKind.GO && !method.getType().clientSendsOneMessage()) {
@@ -176,15 +160,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             return startIfTokenValid(call, metadata, next, token);
         }
         // Another login helps only once there is a quorum.
-        HeldCall<Q> held = new HeldCall<>(call);
-        linearizableRead.accept(outcome -> {
-            EtcdError error =
-                    outcome instanceof ReadOutcome.Refused(Reason reason)
-                            ? EtcdError.of(reason)
-                            : EtcdError.INVALID_TOKEN;
-            held.onEventLoop(() -> held.reject(error));
-        });
-        return held;
+        return startAfterRead(call, failure -> orInvalidToken(failure).reject(call));
     }
 
     /** A watch stream opens with any token too, but its create requests need a caller. */
@@ -193,23 +169,19 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                 && method.getType().clientSendsOneMessage();
     }
 
-    private <Q, A> ServerCall.Listener<Q> startOnceConfirmed(
-            ServerCall<Q, A> call,
-            Metadata metadata,
-            ServerCallHandler<Q, A> next,
-            CallerSource source) {
+    /** Holds the call for a linearizable read. {@code start} receives its failure, or null. */
+    private <Q> ServerCall.Listener<Q> startAfterRead(
+            ServerCall<Q, ?> call, Function<@Nullable Reason, ServerCall.Listener<Q>> start) {
         HeldCall<Q> held = new HeldCall<>(call);
-        linearizableRead.accept(outcome ->
-                held.onEventLoop(() -> {
-                    if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                        held.reject(EtcdError.of(reason));
-                    } else if (source.caller() == null) {
-                        held.reject(EtcdError.INVALID_TOKEN);
-                    } else {
-                        held.resume(() -> next.startCall(call, metadata));
-                    }
-                }));
+        linearizableRead.accept(outcome -> {
+            Reason failure = outcome instanceof ReadOutcome.Refused(var why) ? why : null;
+            held.onEventLoop(() -> held.resume(() -> start.apply(failure)));
+        });
         return held;
+    }
+
+    private static EtcdError orInvalidToken(@Nullable Reason readFailure) {
+        return readFailure == null ? EtcdError.INVALID_TOKEN : EtcdError.of(readFailure);
     }
 
     private <Q, A> ServerCall.Listener<Q> startIfTokenValid(

@@ -2,11 +2,13 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.kv.auth.Caller;
 import io.jangada.server.memory.CallMemory;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,12 +27,23 @@ public abstract class CallContext {
     private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
 
     /** Set on the event loop before the service sees the call. Blocking tasks also read it. */
-    volatile AuthenticationInterceptor.@Nullable CallerSource callerSource;
+    volatile AuthenticationInterceptor.CallerSource callerSource = () -> Caller.ANONYMOUS;
 
     /** Set on the event loop before the service sees the request. Password threads also read it. */
     volatile @Nullable SessionRequest session;
 
-    protected CallContext() {}
+    /**
+     * Returns the caller, {@link Caller#ANONYMOUS} if the call has no credentials, or null if its
+     * token is invalid or expired.
+     */
+    public @Nullable Caller callerOrNull() {
+        return callerSource.caller();
+    }
+
+    /** Like {@link #callerOrNull}, but returns {@link Caller#ANONYMOUS} for an invalid token. */
+    public Caller caller() {
+        return Objects.requireNonNullElse(callerOrNull(), Caller.ANONYMOUS);
+    }
 
     /** Returns the call's request in a client session, or null if it has no session headers. */
     public @Nullable SessionRequest session() {

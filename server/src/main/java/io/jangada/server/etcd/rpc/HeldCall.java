@@ -58,7 +58,7 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
 
     /** Ends the call without starting its service. */
     void reject(EtcdError error) {
-        reject(error.exception().getStatus());
+        reject(error.status());
     }
 
     void reject(Status status) {

@@ -54,31 +54,19 @@ final class Proposal {
     /** Why this attempt has asked its session to record {@link Refusal#NO_SPACE}. */
     private io.grpc.@Nullable Status shortage;
 
-    Proposal(
-            Replica replica,
-            ProposalQueue queue,
-            StateMemory state,
-            CallContext call,
-            StreamObserver<?> out,
-            AppliedCallback onSuccess) {
-        this(replica, queue, state, call, out, UnaryOperator.identity(), onSuccess);
-    }
-
     /**
      * @param admit sees a result first, on the apply thread, and may replace it
      */
     Proposal(
-            Replica replica,
-            ProposalQueue queue,
-            StateMemory state,
+            RequestExecutor executor,
             CallContext call,
             StreamObserver<?> out,
             UnaryOperator<Result.Answer> admit,
             AppliedCallback onSuccess) {
         this.admit = admit;
-        this.replica = replica;
-        this.queue = queue;
-        this.state = state;
+        this.replica = executor.replica();
+        this.queue = executor.proposals;
+        this.state = executor.stateMemory();
         this.call = call;
         this.out = out;
         this.onSuccess = onSuccess;

@@ -159,7 +159,7 @@ public final class ReadinessGate implements ServerInterceptor {
     private Status rejection(ServerCall<?, ?> call, CallContext context) {
         String method = call.getMethodDescriptor().getFullMethodName();
         EtcdError error = error();
-        Status status = error.exception().getStatus();
+        Status status = error.status();
         Readiness state = readiness.current();
         if (error != EtcdError.BEHIND || !LocalFallback.isBackupOrHash(method) || state.isReady()) {
             return status;
@@ -196,7 +196,7 @@ public final class ReadinessGate implements ServerInterceptor {
                     if (method.equals(LocalFallback.BACKUP)
                             ? isBackupOfCorruptStore(method)
                             : !readiness.admitsCalls()) {
-                        loop.execute(() -> abortable.abort(error().exception().getStatus()));
+                        loop.execute(() -> abortable.abort(error().status()));
                     }
                 };
         CompletableFuture<Void> registration = new CompletableFuture<>();

@@ -54,7 +54,7 @@ public final class RequestExecutor {
     private static final int PENDING_READS_MAX = 1 << 16;
 
     private final Replica replica;
-    private final ProposalQueue proposals;
+    final ProposalQueue proposals;
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
     private final Guard guard;
@@ -110,6 +110,10 @@ public final class RequestExecutor {
         return readers;
     }
 
+    public Guard guard() {
+        return guard;
+    }
+
     public Limits limits() {
         return limits;
     }
@@ -129,6 +133,11 @@ public final class RequestExecutor {
                 .setRevision(revision)
                 .setRaftTerm(replica.status().currentTerm())
                 .build();
+    }
+
+    /** Returns a response header with the current revision of the store. */
+    public ResponseHeader header() {
+        return header(replica.store().revision());
     }
 
     /** Proposes {@code command} and responds with the result of applying it on this member. */
@@ -201,16 +210,9 @@ public final class RequestExecutor {
             out.onError(EtcdError.of(invalid).exception());
             return;
         }
-        Caller caller = AuthenticationInterceptor.caller(call);
+        Caller caller = call.caller();
         Proposal proposal =
-                new Proposal(
-                        replica,
-                        proposals,
-                        state,
-                        call,
-                        out,
-                        admit,
-                        (_, result) -> onSuccess.accept(result));
+                new Proposal(this, call, out, admit, (_, result) -> onSuccess.accept(result));
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
             return;
@@ -287,32 +289,17 @@ public final class RequestExecutor {
         check.run(denied -> {
             if (denied == null) {
                 submit.run();
-            } else {
-                replica.read(outcome ->
-                        proposal.call()
-                                .eventLoop()
-                                .execute(() ->
-                                        authorizeAgain(outcome, proposal, caller, check, submit)));
+                return;
             }
-        });
-    }
-
-    private void authorizeAgain(
-            ReadOutcome outcome,
-            Proposal proposal,
-            Caller caller,
-            PermissionCheck check,
-            Runnable submit) {
-        if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-            proposal.fail(EtcdError.of(reason));
-            return;
-        }
-        check.run(denied -> {
-            if (denied == null) {
-                submit.run();
-            } else {
-                reject(proposal, caller, denied);
-            }
+            Consumer<@Nullable Refusal> decide =
+                    stillDenied -> {
+                        if (stillDenied == null) {
+                            submit.run();
+                        } else {
+                            reject(proposal, caller, stillDenied);
+                        }
+                    };
+            afterRead(proposal.call(), proposal::fail, () -> check.run(decide));
         });
     }
 
@@ -341,7 +328,7 @@ public final class RequestExecutor {
             AuthCommand command,
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
-        Caller caller = AuthenticationInterceptor.caller(call);
+        Caller caller = call.caller();
         Proposal proposal = withSmallResponse(call, out, toResponse);
         StateDemand demand = new StateDemand(Use.USERS, StateCosts.ofChange(command));
         authorizeAndPropose(
@@ -357,20 +344,16 @@ public final class RequestExecutor {
             Refusal refusal,
             StreamObserver<T> out,
             Function<Result.Answer, T> toResponse) {
-        reject(
-                withSmallResponse(call, out, toResponse),
-                AuthenticationInterceptor.caller(call),
-                refusal);
+        reject(withSmallResponse(call, out, toResponse), call.caller(), refusal);
     }
 
     private <T> Proposal withSmallResponse(
             CallContext call, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
         return new Proposal(
-                replica,
-                proposals,
-                state,
+                this,
                 call,
                 out,
+                UnaryOperator.identity(),
                 (_, result) -> {
                     out.onNext(toResponse.apply(result));
                     out.onCompleted();
@@ -388,36 +371,38 @@ public final class RequestExecutor {
             StreamObserver<T> out,
             Function<String, T> toResponse) {
         Proposal.AppliedCallback respond =
-                (index, _) -> {
-                    try {
-                        out.onNext(toResponse.apply(AuthTokens.token(login, index)));
-                        out.onCompleted();
-                    } catch (StatusRuntimeException rejected) {
-                        out.onError(rejected);
-                    }
-                };
-        new Proposal(replica, proposals, state, call, out, respond)
+                (index, _) -> respond(out, () -> toResponse.apply(AuthTokens.token(login, index)));
+        new Proposal(this, call, out, UnaryOperator.identity(), respond)
                 .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
     }
 
     /** Builds and sends the response on the event loop after a linearizable read. */
     public <T extends MessageLite> void respondLinearizable(
             StreamObserver<T> out, Supplier<T> toResponse) {
-        CallContext call = CallContext.current();
-        replica.read(outcome ->
-                call.eventLoop()
-                        .execute(() -> {
-                            if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                                out.onError(EtcdError.of(reason).exception());
-                                return;
-                            }
-                            try {
-                                out.onNext(toResponse.get());
-                                out.onCompleted();
-                            } catch (StatusRuntimeException rejected) {
-                                out.onError(rejected);
-                            }
-                        }));
+        afterRead(
+                CallContext.current(),
+                error -> out.onError(error.exception()),
+                () -> respond(out, toResponse));
+    }
+
+    private static <T> void respond(StreamObserver<T> out, Supplier<T> response) {
+        try {
+            out.onNext(response.get());
+            out.onCompleted();
+        } catch (StatusRuntimeException rejected) {
+            out.onError(rejected);
+        }
+    }
+
+    /** Makes a linearizable read, and then runs one of the callbacks on the call's event loop. */
+    public void afterRead(CallContext call, Consumer<EtcdError> onError, Runnable onReady) {
+        replica.read(outcome -> {
+            if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
+                call.eventLoop().execute(() -> onError.accept(EtcdError.of(reason)));
+            } else {
+                call.eventLoop().execute(onReady);
+            }
+        });
     }
 
     /**
@@ -450,25 +435,9 @@ public final class RequestExecutor {
      *     disk
      */
     public <T extends MessageLite> void readLinearizable(
-            boolean cheap,
-            Supplier<Result> read,
-            StreamObserver<T> out,
-            Function<Result.Answer, T> toResponse) {
+            boolean cheap, StreamObserver<T> out, Supplier<T> read) {
         CallContext call = CallContext.current();
-        awaitLinearizable(
-                out,
-                () ->
-                        startRead(
-                                call,
-                                cheap,
-                                out,
-                                () -> {
-                                    Result result = read.get();
-                                    if (result instanceof Refusal refusal) {
-                                        throw EtcdError.of(refusal).exception();
-                                    }
-                                    return toResponse.apply((Result.Answer) result);
-                                }));
+        awaitLinearizable(out, () -> startRead(call, cheap, out, read));
     }
 
     /**

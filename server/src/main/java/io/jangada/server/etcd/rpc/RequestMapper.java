@@ -127,7 +127,7 @@ public final class RequestMapper {
         };
     }
 
-    private static Span span(ByteString key, ByteString end) {
+    public static Span span(ByteString key, ByteString end) {
         return new Span(key(key), key(end));
     }
 

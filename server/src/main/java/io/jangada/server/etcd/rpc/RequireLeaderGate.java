@@ -77,7 +77,7 @@ public final class RequireLeaderGate implements ServerInterceptor {
                     public void run() {
                         leaderless = replica.leader() == null ? leaderless + 1 : 0;
                         if (leaderless > LEADERLESS_CHECKS_MAX) {
-                            abortable.abort(EtcdError.NO_LEADER.exception().getStatus());
+                            abortable.abort(EtcdError.NO_LEADER.status());
                         }
                     }
                 };

@@ -58,7 +58,7 @@ public final class RootGate implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        EtcdError refusal = check(method, AuthenticationInterceptor.caller(CallContext.current()));
+        EtcdError refusal = check(method, CallContext.current().caller());
         if (refusal != null) {
             // Only these calls get here before the member has loaded its users.
             boolean known = caughtUp.getAsBoolean() || !ReadinessGate.isAlwaysServed(call);

@@ -8,8 +8,5 @@ import java.time.Duration;
  * @param receiveBytesMax the largest message from a client
  * @param progressInterval how often an idle watcher gets a progress notification, if it asked for
  *     them
- * @param electionTimeout a long-lived call that requires a leader is aborted after four of these
- *     without one
  */
-public record ServiceLimits(
-        int receiveBytesMax, Duration progressInterval, Duration electionTimeout) {}
+public record ServiceLimits(int receiveBytesMax, Duration progressInterval) {}

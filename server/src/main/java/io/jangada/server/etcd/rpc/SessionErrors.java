@@ -36,10 +36,7 @@ public final class SessionErrors {
 
     /** Returns etcd's error for a refusal that the session has recorded as a request's outcome. */
     static StatusRuntimeException recorded(Refusal refusal) {
-        return EtcdError.of(refusal)
-                .exception()
-                .getStatus()
-                .asRuntimeException(SessionRequest.recordedTrailers());
+        return EtcdError.of(refusal).status().asRuntimeException(SessionRequest.recordedTrailers());
     }
 
     /** Returns an error that leaves no trace in the session. Clients retry it by its last words. */

@@ -53,12 +53,12 @@ public final class SessionInterceptor implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
         boolean isCheck = method.equals(CHECK);
-        if (!isCheck && !SessionHeaders.arePresent(metadata)) {
+        if (!isCheck && !SessionHeaderParser.arePresent(metadata)) {
             return next.startCall(call, metadata);
         }
         RequestId id;
         try {
-            id = SessionHeaders.parse(metadata, isCheck);
+            id = SessionHeaderParser.parse(metadata, isCheck);
         } catch (StatusRuntimeException invalid) {
             return reject(call, invalid.getStatus());
         }

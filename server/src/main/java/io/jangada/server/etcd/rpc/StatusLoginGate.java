@@ -52,7 +52,7 @@ public final class StatusLoginGate implements ServerInterceptor {
         if (!users.enabled()) {
             return known ? null : EtcdError.BEHIND;
         }
-        Caller caller = AuthenticationInterceptor.caller(CallContext.current());
+        Caller caller = CallContext.current().caller();
         if (caller.name().isEmpty()) {
             return EtcdError.of(Refusal.USER_EMPTY);
         }

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.rpc;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -79,7 +80,7 @@ public final class UserRateLimiter implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        String user = AuthenticationInterceptor.caller(CallContext.current()).name();
+        String user = CallContext.current().caller().name();
         if (rate.isUnlimited() || user.equals(AuthStore.ROOT) || !isKnown(user)) {
             return next.startCall(call, metadata);
         }
@@ -91,42 +92,22 @@ public final class UserRateLimiter implements ServerInterceptor {
 
     private <Q> ServerCall.Listener<Q> refuseBeyondRate(
             ServerCall<Q, ?> call, ServerCall.Listener<Q> listener, String user) {
-        return new SimpleForwardingServerCallListener<>(listener) {
-            private boolean rejected;
+        return new ForwardingServerCallListener<>() {
+            private ServerCall.Listener<Q> target = listener;
+
+            @Override
+            protected ServerCall.Listener<Q> delegate() {
+                return target;
+            }
 
             @Override
             public void onMessage(Q request) {
-                if (rejected) {
-                    return;
+                if (target.equals(listener)
+                        && !tryAcquire(user, ((MessageLite) request).getSerializedSize())) {
+                    target = EtcdError.TOO_MANY_REQUESTS.reject(call);
+                    listener.onCancel();
                 }
-                if (tryAcquire(user, ((MessageLite) request).getSerializedSize())) {
-                    super.onMessage(request);
-                } else {
-                    rejected = true;
-                    call.close(EtcdError.TOO_MANY_REQUESTS.exception().getStatus(), new Metadata());
-                    super.onCancel();
-                }
-            }
-
-            @Override
-            public void onHalfClose() {
-                if (!rejected) {
-                    super.onHalfClose();
-                }
-            }
-
-            @Override
-            public void onCancel() {
-                if (!rejected) {
-                    super.onCancel();
-                }
-            }
-
-            @Override
-            public void onComplete() {
-                if (!rejected) {
-                    super.onComplete();
-                }
+                target.onMessage(request);
             }
         };
     }

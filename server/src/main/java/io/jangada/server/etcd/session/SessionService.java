@@ -2,7 +2,6 @@ package io.jangada.server.etcd.session;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.jangadapb.SessionCheckRequest;
 import io.jangada.api.jangadapb.SessionCheckResponse;
@@ -16,11 +15,10 @@ import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.SessionErrors;
-import io.jangada.server.etcd.rpc.SessionHeaders;
+import io.jangada.server.etcd.rpc.SessionHeaderParser;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.StateCosts;
@@ -70,7 +68,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
             case OpenSessionOutcome.Opened(SessionId id) -> {
                 out.onNext(
                         SessionOpenResponse.newBuilder()
-                                .setHeader(header())
+                                .setHeader(executor.header())
                                 .setID(id.toString())
                                 .setTTL(ttl)
                                 .setWindow(SessionLimits.WINDOW)
@@ -90,7 +88,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
         }
         SessionId id;
         try {
-            id = SessionHeaders.parseId("ID", request.getID());
+            id = SessionHeaderParser.parseId("ID", request.getID());
         } catch (StatusRuntimeException malformed) {
             out.onError(malformed);
             return;
@@ -104,7 +102,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
     private void respond(CloseSessionOutcome outcome, StreamObserver<SessionCloseResponse> out) {
         switch (outcome) {
             case CloseSessionOutcome.Closed() -> {
-                out.onNext(SessionCloseResponse.newBuilder().setHeader(header()).build());
+                out.onNext(SessionCloseResponse.newBuilder().setHeader(executor.header()).build());
                 out.onCompleted();
             }
             case CloseSessionOutcome.Rejected(var error) -> out.onError(SessionErrors.of(error));
@@ -121,14 +119,10 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
 
     /** Returns false after sending an error to {@code out}. */
     private boolean isAuthenticated(CallContext call, StreamObserver<?> out) {
-        Refusal refusal = executor.checkAuthenticated(AuthenticationInterceptor.caller(call));
+        Refusal refusal = executor.checkAuthenticated(call.caller());
         if (refusal != null) {
             out.onError(EtcdError.of(refusal).exception());
         }
         return refusal == null;
-    }
-
-    private ResponseHeader header() {
-        return executor.header(executor.replica().store().revision());
     }
 }

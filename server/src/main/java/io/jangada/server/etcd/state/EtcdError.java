@@ -1,13 +1,13 @@
 package io.jangada.server.etcd.state;
 
+import com.google.common.base.CaseFormat;
+
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.kv.Refusal;
 import io.jangada.node.Reason;
-
-import java.util.Locale;
 
 /**
  * The errors that the services return, each with its gRPC code and text. Clients match on the text,
@@ -122,6 +122,10 @@ public enum EtcdError {
         return text;
     }
 
+    public Status status() {
+        return exception.getStatus();
+    }
+
     public StatusRuntimeException exception() {
         return exception;
     }
@@ -185,10 +189,8 @@ public enum EtcdError {
 
     /** Like {@link #asGoStatusText()}, for any status. */
     public static String asGoStatusText(Status status) {
-        StringBuilder code = new StringBuilder();
-        for (String word : status.getCode().name().split("_", -1)) {
-            code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
-        }
+        String code =
+                CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, status.getCode().name());
         return "rpc error: code = " + code + " desc = " + status.getDescription();
     }
 

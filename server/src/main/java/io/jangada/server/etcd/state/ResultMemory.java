@@ -10,6 +10,7 @@ import io.jangada.kv.Value;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Tells what a result holds on the heap and what it has left on disk. */
 public final class ResultMemory {
@@ -73,37 +74,49 @@ public final class ResultMemory {
 
     /** Returns a copy with all pairs on the heap. It may wait for the disk. */
     public static Result.Answer load(Result.Answer result) {
+        return mapPairs(
+                result,
+                pair ->
+                        StoredPairs.isStored(pair)
+                                ? withValue(pair, Value.copyOf(pair.value().buffer()))
+                                : pair);
+    }
+
+    /** Returns a copy of the result in which each pair is replaced. */
+    public static Result.Answer mapPairs(Result.Answer result, UnaryOperator<KeyValue> mapper) {
         return switch (result) {
+            case Result.PutResult put ->
+                    put.prev() == null
+                            ? put
+                            : new Result.PutResult(put.revision(), mapper.apply(put.prev()));
+            case Result.DeleteResult delete ->
+                    new Result.DeleteResult(
+                            delete.revision(),
+                            delete.deleted(),
+                            delete.prevs().stream().map(mapper).toList());
             case Result.RangeResult range ->
                     new Result.RangeResult(
                             range.revision(),
-                            List.copyOf(range.kvs()),
+                            range.kvs().stream().map(mapper).toList(),
                             range.more(),
                             range.count());
-            case Result.DeleteResult delete ->
-                    new Result.DeleteResult(
-                            delete.revision(), delete.deleted(), List.copyOf(delete.prevs()));
             case Result.TxnResult txn ->
                     new Result.TxnResult(
                             txn.revision(),
                             txn.succeeded(),
-                            txn.results().stream().map(ResultMemory::load).toList());
-            case Result.PutResult put -> {
-                KeyValue stored = storedPrevious(put);
-                yield stored == null ? put : new Result.PutResult(put.revision(), load(stored));
-            }
+                            txn.results().stream().map(each -> mapPairs(each, mapper)).toList());
             case Result.CompactResult _, Result.Done _ -> result;
         };
     }
 
-    private static KeyValue load(KeyValue stored) {
+    public static KeyValue withValue(KeyValue pair, Value value) {
         return new KeyValue(
-                stored.key(),
-                stored.createRevision(),
-                stored.modRevision(),
-                stored.version(),
-                Value.copyOf(stored.value().buffer()),
-                stored.lease());
+                pair.key(),
+                pair.createRevision(),
+                pair.modRevision(),
+                pair.version(),
+                value,
+                pair.lease());
     }
 
     /** Returns the previous pair of a put if its value is on disk, and otherwise null. */

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.state;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
 import io.jangada.database.consistency.CheckVerdict;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -37,20 +39,18 @@ public final class ServerCounters {
     private final LongAdder failedReadIndexes = new LongAdder();
     private final LongAdder healthy = new LongAdder();
     private final LongAdder unhealthy = new LongAdder();
-    private final ConcurrentHashMap<CheckVerdict, Long> verdicts = new ConcurrentHashMap<>();
+    private final Map<CheckVerdict, Long> verdicts = new ConcurrentHashMap<>();
 
     /**
      * Apply durations of successful commands by operation. The next map has those of rejected
      * commands.
      */
-    private final ConcurrentHashMap<String, DurationHistogram> successDurations =
-            new ConcurrentHashMap<>();
+    private final Map<String, DurationHistogram> successDurations = new ConcurrentHashMap<>();
 
-    private final ConcurrentHashMap<String, DurationHistogram> failureDurations =
-            new ConcurrentHashMap<>();
+    private final Map<String, DurationHistogram> failureDurations = new ConcurrentHashMap<>();
 
     /** Results by the labels of a probe and one of its checks. There are only a few. */
-    private final ConcurrentHashMap<String, CheckCounts> checks = new ConcurrentHashMap<>();
+    private final Map<String, CheckCounts> checks = new ConcurrentHashMap<>();
 
     public SnapshotLoadProgress snapshotLoad() {
         return snapshotLoad;
@@ -127,19 +127,18 @@ public final class ServerCounters {
 
     /** Records the result of one check of {@code /livez} or {@code /readyz}. */
     public void recordHealthCheck(String probe, String check, boolean success) {
-        checks.computeIfAbsent(
-                        PrometheusWriter.labels("name", check, "type", probe),
-                        _ -> new CheckCounts())
+        checks.computeIfAbsent(labels("name", check, "type", probe), _ -> new CheckCounts())
                 .add(success);
     }
 
     /** Writes all metrics. */
     public void write(PrometheusWriter out) {
         writeServerMetrics(out);
-        String name = "etcd_server_apply_duration_seconds";
-        out.beginHistogram(name, "The latency distributions of v2 apply called by backend.");
-        writeDurations(name, successDurations, "true", out);
-        writeDurations(name, failureDurations, "false", out);
+        out.beginHistogram(
+                "etcd_server_apply_duration_seconds",
+                "The latency distributions of v2 apply called by backend.");
+        writeDurations(successDurations, "true", out);
+        writeDurations(failureDurations, "false", out);
         writeStoreMetrics(out);
         writeHealthChecks(out);
         writeConsistencyChecks(out);
@@ -162,14 +161,12 @@ public final class ServerCounters {
     }
 
     private void writeConsistencyChecks(PrometheusWriter out) {
-        String name = "jangada_consistency_checks_total";
         out.beginCounter(
-                name,
+                "jangada_consistency_checks_total",
                 "Total number of consistency checks of this member's store, by their verdict.");
         for (CheckVerdict verdict : CheckVerdict.values()) {
-            String label =
-                    PrometheusWriter.labels("verdict", verdict.name().toLowerCase(Locale.ROOT));
-            out.sample(name, label, verdicts.getOrDefault(verdict, 0L).longValue());
+            String label = labels("verdict", verdict.name().toLowerCase(Locale.ROOT));
+            out.sample(label, verdicts.getOrDefault(verdict, 0L).longValue());
         }
     }
 
@@ -198,16 +195,11 @@ public final class ServerCounters {
     }
 
     private static void writeDurations(
-            String name,
-            ConcurrentHashMap<String, DurationHistogram> durations,
-            String success,
-            PrometheusWriter out) {
+            Map<String, DurationHistogram> durations, String success, PrometheusWriter out) {
         new TreeMap<>(durations)
                 .forEach((operation, took) ->
                         out.histogramSamples(
-                                name,
-                                PrometheusWriter.labels(
-                                        "op", operation, "success", success, "version", "v3"),
+                                labels("op", operation, "success", success, "version", "v3"),
                                 took));
     }
 
@@ -228,14 +220,13 @@ public final class ServerCounters {
     }
 
     private void writeHealthChecks(PrometheusWriter out) {
-        String last = "etcd_server_healthcheck";
-        out.beginGauge(last, "The result of each kind of healthcheck.");
-        checks.forEach((labels, check) -> out.sample(last, labels, check.passes ? 1 : 0));
-        String all = "etcd_server_healthchecks_total";
-        out.beginCounter(all, "The total number of each kind of healthcheck.");
+        out.beginGauge("etcd_server_healthcheck", "The result of each kind of healthcheck.");
+        checks.forEach((labels, check) -> out.sample(labels, check.passes ? 1 : 0));
+        out.beginCounter(
+                "etcd_server_healthchecks_total", "The total number of each kind of healthcheck.");
         checks.forEach((labels, check) -> {
-            out.sample(all, labels + ",status=\"success\"", check.passed.sum());
-            out.sample(all, labels + ",status=\"error\"", check.failed.sum());
+            out.sample(labels + ",status=\"success\"", check.passed.sum());
+            out.sample(labels + ",status=\"error\"", check.failed.sum());
         });
     }
 }

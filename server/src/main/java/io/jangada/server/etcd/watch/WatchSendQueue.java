@@ -2,10 +2,10 @@ package io.jangada.server.etcd.watch;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.memory.BatchedReservation;
 import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
-import io.jangada.server.memory.RunningCharge;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,12 +56,12 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             @Nullable SharedCharge shared)
             implements WatchResponseBatch.AddressedResponse {}
 
-    private final RunningCharge backlog;
+    private final BatchedReservation backlog;
 
     /** Control responses cannot pause as events do, so they hold nothing that others wait for. */
-    private final RunningCharge controls;
+    private final BatchedReservation controls;
 
-    private final EventTurn turn;
+    private final EventMemoryWaiter turn;
     private final LongAdder pendingEvents;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
@@ -86,14 +86,14 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     WatchSendQueue(CallContext call, LongAdder pendingEvents) {
         CallMemory memory = call.memory();
         this.backlog =
-                new RunningCharge(
+                new BatchedReservation(
                         memory.newReservation(MemoryKind.EVENTS),
                         INCLUDED_BYTES,
                         BACKLOG_STEP_BYTES);
         this.controls =
-                new RunningCharge(
+                new BatchedReservation(
                         memory.newReservation(MemoryKind.STREAMS), CallMemory.INCLUDED_BYTES, 0);
-        this.turn = new EventTurn(call);
+        this.turn = new EventMemoryWaiter(call);
         this.pendingEvents = pendingEvents;
     }
 

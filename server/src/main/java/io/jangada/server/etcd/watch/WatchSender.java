@@ -111,7 +111,7 @@ final class WatchSender {
             while (!closed && out.isReady() && sendNext()) {}
         } catch (RuntimeException | Error fault) {
             // Probably out of memory. Responses may be lost, so the client must watch again.
-            owner.abort(EtcdError.STOPPED.exception().getStatus());
+            owner.abort(EtcdError.STOPPED.status());
             throw fault;
         }
         if (!closed) {

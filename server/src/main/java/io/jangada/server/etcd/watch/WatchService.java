@@ -9,8 +9,6 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.kv.auth.Guard;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
@@ -32,17 +30,12 @@ public final class WatchService implements BindableService {
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
-    private final Guard guard;
 
     public WatchService(
-            RequestExecutor executor,
-            WatchDispatcher dispatcher,
-            ServiceLimits limits,
-            Guard guard) {
+            RequestExecutor executor, WatchDispatcher dispatcher, ServiceLimits limits) {
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.limits = limits;
-        this.guard = guard;
     }
 
     @Override
@@ -66,8 +59,6 @@ public final class WatchService implements BindableService {
                                 executor,
                                 dispatcher,
                                 limits,
-                                guard,
-                                (ServerCallStreamObserver<WatchOutput>) out,
-                                CallContext.current()));
+                                (ServerCallStreamObserver<WatchOutput>) out));
     }
 }

@@ -14,15 +14,13 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Span;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.memory.BatchedReservation;
 import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.RunningCharge;
 
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +63,7 @@ final class WatchStream
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
-    private final Guard guard;
-    private final CallContext call;
+    private final CallContext call = CallContext.current();
     private final ServerCallStreamObserver<WatchOutput> out;
     private final ScheduledExecutorService loop;
     private final ScheduledFuture<?> progressTimer;
@@ -74,7 +71,7 @@ final class WatchStream
     private final WatchSender sender;
 
     /** The watchers, which the watch thread may still hold after the call has ended. */
-    private final RunningCharge watcherMemory;
+    private final BatchedReservation watcherMemory;
 
     /** Whether the next request waits until the responses to earlier ones are sent. */
     private boolean readingPaused;
@@ -117,18 +114,15 @@ final class WatchStream
             RequestExecutor executor,
             WatchDispatcher dispatcher,
             ServiceLimits limits,
-            Guard guard,
-            ServerCallStreamObserver<WatchOutput> out,
-            CallContext call) {
+            ServerCallStreamObserver<WatchOutput> out) {
         this.queue = dispatcher.newSendQueue(call);
         this.watcherMemory =
-                new RunningCharge(call.memory().client().newReservation(MemoryKind.STREAMS), 0, 0);
+                new BatchedReservation(
+                        call.memory().client().newReservation(MemoryKind.STREAMS), 0, 0);
         this.sender = new WatchSender(dispatcher, queue, out, call, this);
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.limits = limits;
-        this.guard = guard;
-        this.call = call;
         this.out = out;
         this.loop = call.eventLoop();
         long every = limits.progressInterval().toMillis();
@@ -143,8 +137,8 @@ final class WatchStream
                     sender.releaseTransport();
                 }));
         out.setOnCancelHandler(() -> loop.execute(this::end));
-        this.user = AuthenticationInterceptor.caller(call).name();
-        this.checkedAuthRevision = guard.revision();
+        this.user = call.caller().name();
+        this.checkedAuthRevision = executor.guard().revision();
         dispatcher.register(this);
         out.disableAutoRequest();
         out.request(1);
@@ -166,10 +160,11 @@ final class WatchStream
      * do not notice when a single watcher is cancelled.
      */
     private void enforcePermissions() {
-        long now = guard.revision();
+        long now = executor.guard().revision();
         if (now != checkedAuthRevision
                 && subscriptions.values().stream()
-                        .anyMatch(each -> guard.checkExistingWatch(user, each.span()) != null)) {
+                        .anyMatch(each ->
+                                executor.guard().checkExistingWatch(user, each.span()) != null)) {
             fail(EtcdError.STOPPED);
         }
         checkedAuthRevision = now;
@@ -247,12 +242,13 @@ final class WatchStream
 
     /** Returns why this client may not watch {@code span}, or null if it may. */
     private @Nullable String denialReason(Span span) {
-        Caller caller = AuthenticationInterceptor.callerOrNull(call);
-        if (caller == null && guard.isEnabled()) {
+        Caller caller = call.callerOrNull();
+        if (caller == null && executor.guard().isEnabled()) {
             return EtcdError.INVALID_TOKEN.asGoStatusText();
         }
         Refusal refusal =
-                guard.checkWatch(Objects.requireNonNullElse(caller, Caller.ANONYMOUS), span);
+                executor.guard()
+                        .checkWatch(Objects.requireNonNullElse(caller, Caller.ANONYMOUS), span);
         return refusal == null ? null : EtcdError.of(refusal).asGoStatusText();
     }
 
@@ -528,7 +524,7 @@ final class WatchStream
     }
 
     private void fail(EtcdError error) {
-        abort(error.exception().getStatus());
+        abort(error.status());
     }
 
     @Override

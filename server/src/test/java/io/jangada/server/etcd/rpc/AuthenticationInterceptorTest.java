@@ -64,7 +64,7 @@ final class AuthenticationInterceptorTest {
         metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
         ServerCallHandler<RangeRequest, RangeResponse> service =
                 (_, _) -> {
-                    serviceEvents.add(AuthenticationInterceptor.caller(context).name());
+                    serviceEvents.add(context.caller().name());
                     return new RecordingListener();
                 };
         Runnable start = () -> authentication.interceptCall(call, metadata, service).onReady();

@@ -4,7 +4,7 @@ package io.jangada.server.memory;
  * The sum of many small items, such as a stream's watchers, in one reservation. It reserves ahead,
  * so that most changes do not take the account's lock. Thread-safe.
  */
-public final class RunningCharge {
+public final class BatchedReservation {
     private final Reservation reservation;
     private final long stepBytes;
 
@@ -15,7 +15,7 @@ public final class RunningCharge {
      * @param includedBytes what the owner has reserved elsewhere, and so is never refused
      * @param stepBytes how far to reserve ahead
      */
-    public RunningCharge(Reservation reservation, long includedBytes, long stepBytes) {
+    public BatchedReservation(Reservation reservation, long includedBytes, long stepBytes) {
         this.reservation = reservation;
         this.excessBytes = -includedBytes;
         this.stepBytes = stepBytes;

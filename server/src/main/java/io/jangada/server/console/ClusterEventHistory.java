@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * The latest elections, membership changes and snapshots that this member has seen since its start.
  * The Raft, apply and snapshot threads add events, and any thread may read them.
  */
-public final class Timeline implements NodeListener, ServerStateMachine.SnapshotListener {
+public final class ClusterEventHistory
+        implements NodeListener, ServerStateMachine.SnapshotListener {
     /** Snapshots have a ring of their own, so that a busy member does not forget its elections. */
     static final int CLUSTER_EVENTS_MAX = 100;
 
@@ -54,7 +55,7 @@ public final class Timeline implements NodeListener, ServerStateMachine.Snapshot
     private @Nullable ServerId leader;
     private @Nullable Members members;
 
-    public Timeline(ServerId self, InstantSource clock) {
+    public ClusterEventHistory(ServerId self, InstantSource clock) {
         this.self = self;
         this.clock = clock;
         addClusterEvent(Kind.STARTED, self, 0);

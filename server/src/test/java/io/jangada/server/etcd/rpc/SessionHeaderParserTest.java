@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-final class SessionHeadersTest {
+final class SessionHeaderParserTest {
     private static final List<String> TOKENS =
             List.of(
                     "1",
@@ -53,7 +53,7 @@ final class SessionHeadersTest {
                 }
             }
             try {
-                RequestId id = SessionHeaders.parse(metadata, false);
+                RequestId id = SessionHeaderParser.parse(metadata, false);
                 assertThat(id.session()).hasToString(metadata.get(SESSION));
                 assertThat(metadata.get(SEQUENCE)).matches("0*" + id.sequence());
                 outcomes.add("parsed");

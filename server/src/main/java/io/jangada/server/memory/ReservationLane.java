@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * has got its turn. Until the queue is empty, the newest waiters then get every second turn, and
  * further turns while they hold less than half of the lane (adaptive LIFO).
  */
-final class Lane {
+final class ReservationLane {
     /**
      * A waiting reservation.
      *
@@ -26,7 +26,7 @@ final class Lane {
      * @param finishTag the lane's virtual time at which it is due
      */
     record Waiter(
-            Lane lane,
+            ReservationLane lane,
             Reservation reservation,
             long bytes,
             long heldBytes,
@@ -59,7 +59,7 @@ final class Lane {
     /** The most waiters since the queue was last empty. */
     private int waitersPeak;
 
-    Lane(MemoryKind kind, boolean large, long guaranteedBytes, long nowNanos) {
+    ReservationLane(MemoryKind kind, boolean large, long guaranteedBytes, long nowNanos) {
         this.kind = kind;
         this.index = indexOf(kind, large);
         this.large = large;

@@ -5,19 +5,20 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.server.console.Timeline.Event;
-import io.jangada.server.console.Timeline.Kind;
+import io.jangada.server.console.ClusterEventHistory.Event;
+import io.jangada.server.console.ClusterEventHistory.Kind;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 import java.time.InstantSource;
 
-final class TimelineTest {
+final class ClusterEventHistoryTest {
     private static final ServerId A = new ServerId(1);
     private static final ServerId B = new ServerId(2);
 
-    private final Timeline timeline = new Timeline(A, InstantSource.fixed(Instant.EPOCH));
+    private final ClusterEventHistory timeline =
+            new ClusterEventHistory(A, InstantSource.fixed(Instant.EPOCH));
 
     @Test
     void recordsChangesNewestFirst() {
@@ -53,8 +54,10 @@ final class TimelineTest {
         }
 
         assertThat(timeline.events())
-                .hasSize(Timeline.CLUSTER_EVENTS_MAX + Timeline.SNAPSHOT_EVENTS_MAX)
+                .hasSize(
+                        ClusterEventHistory.CLUSTER_EVENTS_MAX
+                                + ClusterEventHistory.SNAPSHOT_EVENTS_MAX)
                 .filteredOn(event -> event.kind() == Kind.LEADER_ELECTED)
-                .hasSize(Timeline.CLUSTER_EVENTS_MAX);
+                .hasSize(ClusterEventHistory.CLUSTER_EVENTS_MAX);
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * blocks the stream and drops the response. The event loop waits for that much memory, and the
  * watch thread uses it when it has read the events again. Thread-safe.
  */
-final class EventTurn {
+final class EventMemoryWaiter {
     /** How long granted memory is kept for a watcher, which may be gone or compacted by now. */
     private static final long UNUSED_SECONDS_MAX = 1;
 
@@ -34,7 +34,7 @@ final class EventTurn {
     private long wantedBytes;
     private boolean waiting;
 
-    EventTurn(CallContext call) {
+    EventMemoryWaiter(CallContext call) {
         this.call = call;
     }
 

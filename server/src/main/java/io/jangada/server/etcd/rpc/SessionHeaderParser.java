@@ -14,8 +14,8 @@ import io.jangada.node.session.SessionLimits;
 import java.util.Iterator;
 
 /** Parses the session headers. An error names the header and never repeats the client's text. */
-public final class SessionHeaders {
-    private SessionHeaders() {}
+public final class SessionHeaderParser {
+    private SessionHeaderParser() {}
 
     static boolean arePresent(Metadata metadata) {
         return metadata.containsKey(SESSION)
