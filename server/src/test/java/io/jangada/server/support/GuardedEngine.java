@@ -2,7 +2,6 @@ package io.jangada.server.support;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.NotCachedException;
@@ -72,7 +71,7 @@ public final class GuardedEngine implements AutoCloseable {
             if (value == null) {
                 continue;
             }
-            if (value.getClass().getPackageName().equals(Store.class.getPackageName())) {
+            if (value.getClass().getPackageName().matches("io.jangada.kv(.internal.*)?")) {
                 if (!value.getClass().isHidden() && seen.add(value)) {
                     wrapReaders(value, seen);
                 }
