@@ -2,9 +2,9 @@
  * Benchmarks that measure Jangada and a comparable system in the same run. {@link Main} is the
  * entry point, and bench/DESIGN.md describes the methods.
  *
- * <p>{@link ClusterBench} drives two {@link ProcessCluster}s of three processes with the same
- * {@link ClosedLoopLoad}. {@link LibraryBench} drives two {@link LibraryProcess}es, each of which
- * runs a {@link LibraryCluster} under a {@link LibraryLoad}. The {@code micro} package has JMH
+ * <p>{@code ClusterBench} drives two {@code ProcessCluster}s of three processes with the same
+ * {@code ClosedLoopLoad}. {@code LibraryBench} drives two {@code LibraryProcess}es, each of which
+ * runs a {@code LibraryCluster} under a {@code LibraryLoad}. The {@code micro} package has JMH
  * benchmarks of single components.
  */
 @NullMarked

@@ -10,6 +10,7 @@ import io.jangada.raft.Members;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 
 /** Every call of the library, against each piece of the application's code that never returns. */
+@Tag("long")
 class BlockedApplicationTest extends ClusterTestBase {
     private static final Duration SHORT = Duration.ofMillis(250);
     private static final Bytes NOTHING = Counter.add(0);

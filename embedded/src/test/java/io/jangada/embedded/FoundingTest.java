@@ -23,6 +23,7 @@ import java.util.logging.Logger;
 import java.util.logging.StreamHandler;
 
 /** Founders that start on empty directories, over real connections. */
+@Tag("long")
 class FoundingTest {
     @TempDir Path root;
 

@@ -23,6 +23,7 @@ import io.jangada.raft.Sizes;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Start;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs three members with flight recorders, and replays their recordings. */
+@Tag("long")
 class FlightRecorderTest {
     private final VirtualCluster world = new VirtualCluster(5, 3);
 

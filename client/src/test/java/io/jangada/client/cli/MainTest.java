@@ -12,6 +12,7 @@ import io.jangada.client.testing.FakeServer;
 import io.jangada.client.testing.FakeServer.Behaviour.Hang;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,6 +25,7 @@ import java.util.concurrent.FutureTask;
 
 /** Tests the command line as a separate process: argument bytes, signals and child programs. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 final class MainTest {
 
     @TempDir private Path directory;

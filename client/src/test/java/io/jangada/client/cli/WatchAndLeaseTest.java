@@ -26,6 +26,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Tests watches and leases against a real etcd, and compares the commands' output with etcdctl's.
  */
+@Tag("long")
 final class WatchAndLeaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

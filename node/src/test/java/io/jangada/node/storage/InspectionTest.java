@@ -7,6 +7,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Tests that an inspection reports what recovery would find, and changes nothing. */
+@Tag("long")
 final class InspectionTest {
     private static final int STEP = 13;
     static final Members THREE =

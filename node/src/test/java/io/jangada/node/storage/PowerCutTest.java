@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * lost. It samples the subsets of unsynced data for speed; row 1 of the scoreboard in module sim
  * tries them all.
  */
+@Tag("long")
 final class PowerCutTest {
     /** With at most this many unsynced units, all subsets are tried; with more, a random sample. */
     private static final int EXHAUSTIVE = 6;

@@ -16,6 +16,7 @@ import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /** The routes and guards of the web console. The tests in web/e2e/console use it in a browser. */
+@Tag("long")
 final class ConsoleTest {
     private static final String HEADER = "jangada-console";
 

@@ -19,6 +19,7 @@ import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** What clients get from a member that cannot serve, or that has no quorum. */
+@Tag("long")
 final class UnreadyMemberTest {
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
     private static final String GO = "grpc-go/1.71.1";

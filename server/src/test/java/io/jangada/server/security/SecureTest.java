@@ -152,7 +152,7 @@ final class SecureTest {
         }
     }
 
-    /** {@link AuthorizationTest} checks the permissions with a token. */
+    /** {@code AuthorizationTest} checks the permissions with a token. */
     @Test
     void certificateGrantsTheSamePermissionsAsAToken(@TempDir Path plain) throws Exception {
         Map<String, String> byToken;

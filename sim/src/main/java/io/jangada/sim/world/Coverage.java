@@ -21,7 +21,7 @@ public final class Coverage {
         counts.merge(what, times, Long::sum);
     }
 
-    /** Records the hash of a cluster state; see {@link StateCoverage}. */
+    /** Records the hash of a cluster state; see {@code StateCoverage}. */
     public void recordState(long state) {
         states.add(state);
     }

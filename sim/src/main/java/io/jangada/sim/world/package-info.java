@@ -3,8 +3,9 @@
  * code that runs is the product's, and one seed determines everything else.
  *
  * <p>Read in this order: {@link World}, one run; {@link Setup} and {@link Trouble}, its cluster and
- * its faults; {@link SimHost}, one machine with its member; {@link SimNetwork} and {@link
- * SimClock}; {@link Workload} and {@link Cluster}, the clients; {@link EventQueue}, virtual time.
+ * its faults; {@code SimHost}, one machine with its member; {@code SimNetwork} and {@code
+ * SimClock}; {@link Workload} and {@link Cluster}, the clients; {@code EventScheduler}, virtual
+ * time.
  */
 @NullMarked
 package io.jangada.sim.world;

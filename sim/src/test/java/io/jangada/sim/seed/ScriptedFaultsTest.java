@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.Comparator;
 import java.util.List;
 
 /** Tests that the scripted families produce the fault patterns that they describe. */
+@Tag("long")
 final class ScriptedFaultsTest {
     private static final long LENGTH = 30_000_000_000L;
 

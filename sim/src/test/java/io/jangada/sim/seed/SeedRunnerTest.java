@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.World;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +18,7 @@ import java.io.InputStream;
 import java.util.Objects;
 
 /** Runs a few seeds of every family, and the saved regression seeds. */
+@Tag("long")
 final class SeedRunnerTest {
     private static final long SHORT = 20_000_000_000L;
 

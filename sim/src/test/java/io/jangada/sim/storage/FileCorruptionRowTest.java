@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
+@Tag("long")
 final class FileCorruptionRowTest {
     private static RowTally some(FileCorruptionRow row, int step) {
         RowTally tally = new RowTally();

@@ -16,6 +16,7 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Objects;
  * A burst through one follower fills its window of forwarded commands while the network loses every
  * message. Each command must still be applied, once, which fails if the window is not released.
  */
+@Tag("long")
 final class ForwardWindowWorldTest {
     private static final long MS = 1_000_000;
     private static final long BURST_AT = 4_000 * MS;

@@ -14,6 +14,7 @@ import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Leadership transfers, on request and by priority. */
+@Tag("long")
 class LeadershipTransferTest {
     private static final long MS = VirtualCluster.MILLISECOND;
     private static final long SECOND = 1_000 * MS;

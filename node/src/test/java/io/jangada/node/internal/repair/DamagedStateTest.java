@@ -15,6 +15,7 @@ import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 
 /** A member whose durable state machine reports damage. */
+@Tag("long")
 final class DamagedStateTest extends DurableClusterTestBase {
     @BeforeEach
     void startThree() {

@@ -9,6 +9,7 @@ import io.jangada.server.it.support.TestProcess;
 import io.jangada.testing.FreePorts;
 import io.jangada.tls.Trust;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 /** A TLS handshake costs a member far more than its client, so renegotiation is rejected. */
+@Tag("long")
 final class RenegotiationIT {
     private static final int MILLIS_MAX = 30_000;
 

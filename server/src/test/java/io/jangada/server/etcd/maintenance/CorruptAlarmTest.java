@@ -34,6 +34,7 @@ import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Tests what two voters whose stores differ show to clients and operators. */
+@Tag("long")
 final class CorruptAlarmTest {
     private static final String CORRUPT = "etcdserver: corrupt cluster";
     private static final ByteString KEY = ByteString.copyFromUtf8("planted");

@@ -19,8 +19,8 @@ import java.util.List;
  * A part of a run beside its hosts and its scene's faults: an operator, an accident, a handshake or
  * a check. {@link Features} lists those of a run, and {@link World} calls them in that order.
  *
- * <p>An extension draws from its own {@link World#choice stream}, reports to {@link World#oracle},
- * and adds a liveness condition with {@link World#withHealingGoal}.
+ * <p>An extension draws from its own {@link SimWorld#choice stream}, reports to {@link
+ * SimWorld#oracle}, and adds a liveness condition with {@link World#withHealingGoal}.
  */
 public interface Extension {
     /** Called once, after the first start of all hosts. */

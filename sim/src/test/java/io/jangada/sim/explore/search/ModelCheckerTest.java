@@ -13,6 +13,7 @@ import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.PackedEntry;
 import io.jangada.sim.explore.model.Reductions;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Explores small models completely, and checks that the reductions do not change the results. */
+@Tag("long")
 final class ModelCheckerTest {
     private static final int SWITCHES = 9;
 

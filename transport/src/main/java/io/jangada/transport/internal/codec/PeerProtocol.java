@@ -15,7 +15,7 @@ import java.util.Objects;
  */
 public final class PeerProtocol {
     /**
-     * The version of the batch format, and of the hello until the cluster version rises; see {@link
+     * The version of the batch format, and of the hello until the cluster version rises; see {@code
      * HelloVersions}. The cluster version, not this number, says which commands may be used.
      */
     public static final int PROTOCOL_VERSION = 2;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Tests run with the server's JVM flags. {@link HostApplicationIT} covers a JVM without them. */
+/** Tests run with the server's JVM flags. {@code HostApplicationIT} covers a JVM without them. */
 class NettyPlatformTest {
     @Test
     @EnabledOnOs(OS.LINUX)
