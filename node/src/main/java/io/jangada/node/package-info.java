@@ -12,9 +12,8 @@
  * Replay} replays.
  *
  * <p>{@link io.jangada.node.storage} holds the write-ahead log and the snapshot files. The packages
- * below {@code io.jangada.node.internal} are not part of the API: {@code driver}, {@code apply} and
- * {@code snapshot} are the work of one thread each, {@code queue} connects the threads, {@code
- * thread} runs them, {@code log} logs Raft events, and {@code recorder} is the flight recorder.
+ * below {@code io.jangada.node.internal} are not part of the API; {@code node/DESIGN.md} lists
+ * them.
  */
 @NullMarked
 package io.jangada.node;

@@ -44,9 +44,9 @@
  * <p>Start with {@link Input}, {@link Output} and {@link Message}, and then {@link Raft}, which
  * dispatches them. {@code RaftState} and {@code RoleState} hold the state. The protocol is in
  * {@code ElectionRules}, {@code FollowerRules}, {@code ReplicationRules}, {@code ReadRules}, {@code
- * TransferRules} and {@code MembershipRules}, which build on {@code RaftLog}, {@code Quorum} and
- * {@code RaftTimers}. {@code DESIGN.md} describes the invariants and the encoding, and {@code
- * DIVERGENCE.md} lists the departures from the Raft thesis.
+ * TransferRules}, {@code MembershipRules} and {@code RepairRules}, which build on {@code RaftLog},
+ * {@code Quorum} and {@code RaftTimers}. {@code DESIGN.md} describes the invariants and the
+ * encoding, and {@code DIVERGENCE.md} lists the departures from the Raft thesis.
  */
 @NullMarked
 package io.jangada.raft;

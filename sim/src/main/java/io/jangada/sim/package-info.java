@@ -1,6 +1,6 @@
 /**
  * The command line of the simulator, the model checker and the scoreboard, started by {@link Main}.
- * The subpackages do the work; only this package prints, starts threads and reads a clock.
+ * The subpackages do the work, and those that make up a run start no thread and read no clock.
  */
 @NullMarked
 package io.jangada.sim;

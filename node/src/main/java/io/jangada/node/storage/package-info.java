@@ -4,9 +4,8 @@
  *
  * <p>Start with {@link io.jangada.node.storage.Disk} (the file system interface), {@link
  * io.jangada.node.storage.Journal} (the write-ahead log that the driver uses) and {@link
- * io.jangada.node.storage.Recovery} (how a directory is opened). The internal classes are grouped
- * by prefix: {@code Wal} for the log, {@code Recovery} for opening it, and {@code Snapshot} for
- * snapshot files.
+ * io.jangada.node.storage.Recovery} (how a directory is opened). The internal packages {@code wal},
+ * {@code recovery}, {@code snapshotfile} and {@code disk} implement them.
  */
 @NullMarked
 package io.jangada.node.storage;

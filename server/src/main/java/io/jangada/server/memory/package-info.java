@@ -1,4 +1,7 @@
-/** The memory budget of a member, and the means to give its JVM the heap that it needs. */
+/**
+ * A member's memory budget, the account in which calls reserve memory, and the means to give its
+ * JVM the heap that it needs.
+ */
 @NullMarked
 package io.jangada.server.memory;
 

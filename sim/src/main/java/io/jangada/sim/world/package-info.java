@@ -3,9 +3,8 @@
  * code that runs is the product's, and one seed determines everything else.
  *
  * <p>Read in this order: {@link World}, one run; {@link Setup} and {@link Trouble}, its cluster and
- * its faults; {@code SimHost}, one machine with its member; {@code SimNetwork} and {@code
- * SimClock}; {@link Workload} and {@link Cluster}, the clients; {@code EventScheduler}, virtual
- * time.
+ * its faults; {@link Workload} and {@link Cluster}, the clients. The hosts, the network and virtual
+ * time are in {@code io.jangada.sim.internal.cluster}.
  */
 @NullMarked
 package io.jangada.sim.world;

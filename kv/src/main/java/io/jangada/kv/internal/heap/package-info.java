@@ -1,4 +1,4 @@
-/** The storage on the heap, which a member uses only at cluster version 1. */
+/** The storage on the heap, which the server needs only for cluster version 1. */
 @NullMarked
 package io.jangada.kv.internal.heap;
 

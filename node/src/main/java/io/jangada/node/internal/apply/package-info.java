@@ -1,6 +1,6 @@
 /**
  * The apply thread, which applies committed commands to the state machine once each and releases
- * reads.
+ * reads. Start at {@code Applier}, which {@code CommitDispatcher} feeds from the Raft thread.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

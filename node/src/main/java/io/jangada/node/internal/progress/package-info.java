@@ -1,6 +1,6 @@
 /**
- * The rules by which promotion and leadership follow the progress of the state machines. The
- * classes have no clock and do no I/O, and the driver owns their instances.
+ * Tracks how far this member's state machine and the followers have got, and decides when a leader
+ * is stuck. Promotion and leadership transfers depend on that.
  */
 @NullMarked
 package io.jangada.node.internal.progress;

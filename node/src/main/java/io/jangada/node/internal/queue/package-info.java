@@ -1,5 +1,6 @@
 /**
- * The bounded queues through which callers and the member's threads hand work to each other.
+ * The bounded queues through which callers and the member's threads hand work to each other, and
+ * the driver's sender of messages.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

@@ -1,4 +1,8 @@
-/** The messages with which members repair each other's storage, and their encoding. */
+/**
+ * Repairs damaged entries and a lost or damaged state from peers, on the Raft thread. Start at
+ * {@code RepairCoordinator}. The rules of log repair are in {@code protocol}, and the messages in
+ * {@code wire}.
+ */
 @NullMarked
 package io.jangada.node.internal.repair;
 

@@ -1,6 +1,6 @@
 /**
- * The replicated table of client sessions: its commands, its rules, its snapshot format and its
- * expiry. Start with {@link io.jangada.node.internal.session.SessionApplier}.
+ * The replicated table of client sessions: its rules, its snapshot format and its expiry. Start
+ * with {@link io.jangada.node.internal.session.SessionApplier}.
  */
 @NullMarked
 package io.jangada.node.internal.session;

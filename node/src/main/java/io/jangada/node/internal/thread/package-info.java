@@ -1,5 +1,6 @@
 /**
- * Runs each part of a member on its own thread, and wakes it when work arrives.
+ * Runs the parts of a member, and wakes them when work arrives. A {@code PartScheduler} chooses the
+ * threads; by default, {@code PartThreads} gives each part its own.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

@@ -1,4 +1,4 @@
-/** The KV service, with range streams, response limits and auto-compaction. */
+/** The KV service, with range streams and large responses. */
 @NullMarked
 package io.jangada.server.etcd.kv;
 

@@ -1,4 +1,7 @@
-/** The Lease service, the batching of renewals, and lease expiry on the leader. */
+/**
+ * The Lease service and the batching of renewals. Lease expiry is in {@code
+ * io.jangada.database.internal.timer}.
+ */
 @NullMarked
 package io.jangada.server.etcd.lease;
 
