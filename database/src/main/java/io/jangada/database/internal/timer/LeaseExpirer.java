@@ -164,8 +164,11 @@ public final class LeaseExpirer {
         return status.lastApplied() < status.commitIndex() ? status.lastApplied() : IDLE;
     }
 
-    boolean tracksLeases() {
-        return leases.size() > 0;
+    /** A former leader's revocation could hit a lease that is granted again, until it is fenced. */
+    boolean needsTick() {
+        boolean hasFenced = ownsLeases && term == leaderTerm();
+        return leases.size() > 0
+                || (host.isLeader() && host.store().leaseGrants() > 0 && !hasFenced);
     }
 
     private void reset() {

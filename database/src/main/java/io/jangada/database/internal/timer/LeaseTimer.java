@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The part that runs the {@link LeaseExpirer}, and the tasks that share its state. It ticks only on
- * a leader that has leases. The thread that calls {@link #turn} is the timer thread.
+ * a leader that has leases or has not fenced its predecessor. The thread that calls {@link #turn}
+ * is the timer thread.
  */
 public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
     private static final long TICK_NANOS = 500_000_000;
@@ -67,17 +68,17 @@ public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
 
     /** Called after each batch of commands, on any thread. */
     public void onApplied() {
-        startTicking();
+        startTickingIf(!ticking.get() && leadsWithLeases());
     }
 
     @Override
     public void leading(long term) {
-        startTicking();
+        startTickingIf(leadsWithLeases() || host.store().leaseGrants() > 0);
     }
 
     /** The delay lets the response to a grant leave before the lease's time runs. */
-    private void startTicking() {
-        if (!ticking.get() && leadsWithLeases() && ticking.compareAndSet(false, true)) {
+    private void startTickingIf(boolean needed) {
+        if (needed && ticking.compareAndSet(false, true)) {
             schedule(TICK_NANOS / 2, this::tick);
         }
     }
@@ -90,11 +91,12 @@ public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
         try {
             expirer.tick();
         } finally {
-            if (leadsWithLeases() || expirer.tracksLeases()) {
+            if (leadsWithLeases() || expirer.needsTick()) {
                 schedule(TICK_NANOS, this::tick);
             } else {
                 ticking.set(false);
-                startTicking(); // A grant may have been applied since the test above.
+                // A grant or an election may have come since the test above.
+                startTickingIf(leadsWithLeases() || expirer.needsTick());
             }
         }
     }

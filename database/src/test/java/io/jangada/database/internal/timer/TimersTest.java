@@ -6,7 +6,10 @@ import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Command;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.LeaseKeeper;
+import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
@@ -51,6 +54,22 @@ final class TimersTest implements TimerHost {
         run(leases, 2);
         assertThat(store.lease(7)).isNull();
         assertThat(leases.patience(FOREVER)).isEqualTo(FOREVER);
+    }
+
+    @Test
+    void newLeaderWithoutLeasesFencesItsPredecessor() {
+        role = Standing.FOLLOWER;
+        apply(new LeaseGrant(7, 10));
+        apply(new LeaseKeeper(99));
+        apply(new LeaseRevoke(7, 0));
+        role = Standing.LEADER;
+        leases.leading(1);
+        run(leases, 2);
+        assertThat(leases.patience(FOREVER)).isEqualTo(FOREVER);
+
+        apply(new LeaseGrant(7, 10));
+
+        assertThat(apply(new LeaseRevoke(7, 99))).isEqualTo(Refusal.NOT_KEEPER);
     }
 
     @Test
