@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
@@ -200,7 +201,7 @@ final class BlockingCall {
         machineThread.execute(() -> {
             try {
                 directory.close();
-            } catch (IOException failure) {
+            } catch (IOException | UncheckedIOException failure) {
                 LOG.log(Level.WARNING, name + " could not release its directory", failure);
             }
         });
