@@ -48,7 +48,7 @@ final class FailingDiskIT {
     private static final int VALUES = 20;
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.flags());
 
     /** Shared by all tests, like the cluster. */
     private static final HistoryClients CLIENTS = new HistoryClients(CLUSTER, 9);

@@ -37,7 +37,7 @@ final class FullClusterDiskIT {
     private static final LoopDisks DISKS = new LoopDisks(0);
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.flags());
 
     @BeforeEach
     void awaitEngines() {

@@ -40,7 +40,7 @@ final class ManyFailingDisksIT {
     private static final int LATE_MILLIS = 300;
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.flags());
 
     /** A normal JVM exit would wait this long for the network threads. */
     private static final long JVM_MILLIS = 300;

@@ -25,7 +25,7 @@ final class ManyPowerCutsIT {
     private static final LoopDisks DISKS = new LoopDisks(1);
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.flags());
 
     @Test
     void acknowledgedWritesSurvivePowerCuts() {

@@ -21,7 +21,7 @@ final class PowerCutIT {
     private static final LoopDisks DISKS = new LoopDisks(0);
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.in(DISKS, EngineActivity.flags());
 
     @Test
     void acknowledgedWritesSurvivePowerCuts() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KillAllIT {
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
-            EndToEndCluster.withShortTimeouts(EngineActivity.RARE_FLAGS);
+            EndToEndCluster.withShortTimeouts(EngineActivity.rareFlags());
 
     @Test
     void firstPairRecoversEveryAcknowledgedWrite() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 final class KillTheDefaultLeaderIT {
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.RARE_FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.rareFlags());
 
     @Test
     void everyAcknowledgedWriteSurvivesTwentyLeaders() {

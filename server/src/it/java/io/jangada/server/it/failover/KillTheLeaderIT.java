@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class KillTheLeaderIT {
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
-            EndToEndCluster.withPaperTimeouts(EngineActivity.RARE_FLAGS);
+            EndToEndCluster.withPaperTimeouts(EngineActivity.rareFlags());
 
     @Test
     void everyAcknowledgedWriteSurvivesItsLeader() {

@@ -16,7 +16,7 @@ import java.util.Map;
 final class RandomFaultsScenario {
     private final NetworkNamespaces network = new NetworkNamespaces();
     private final SkewedClocks clocks = new SkewedClocks(network);
-    private final EndToEndCluster cluster = EndToEndCluster.in(clocks, EngineActivity.FLAGS);
+    private final EndToEndCluster cluster = EndToEndCluster.in(clocks, EngineActivity.flags());
 
     /** Runs for {@code limit} and adds the numbers of faults and puts to {@code counts}. */
     void run(long seed, Duration limit, Map<String, Long> counts) throws IOException {

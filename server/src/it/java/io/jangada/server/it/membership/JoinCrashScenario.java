@@ -56,9 +56,9 @@ public final class JoinCrashScenario implements AutoCloseable {
     private static final int KILLED = 137;
 
     /** Flags that truncate the whole log up to each snapshot. */
-    public static final String[] FLAGS = {
-        "--snapshot-count=" + ENTRIES, "--snapshot-catchup-entries=0"
-    };
+    public static String[] flags() {
+        return new String[] {"--snapshot-count=" + ENTRIES, "--snapshot-catchup-entries=0"};
+    }
 
     private final EndToEndCluster cluster;
     private final WriteLoad before;
@@ -69,7 +69,7 @@ public final class JoinCrashScenario implements AutoCloseable {
     private long slowestLastThreadMillis;
 
     /**
-     * @param cluster a cluster that was started with {@link #FLAGS}
+     * @param cluster a cluster that was started with {@link #flags()}
      */
     public JoinCrashScenario(EndToEndCluster cluster) {
         this.cluster = cluster;
@@ -205,7 +205,7 @@ public final class JoinCrashScenario implements AutoCloseable {
     }
 
     private JoiningMember nextJoiner() {
-        return new JoiningMember("n" + ++rounds, cluster.directory(), FLAGS);
+        return new JoiningMember("n" + ++rounds, cluster.directory(), flags());
     }
 
     /**

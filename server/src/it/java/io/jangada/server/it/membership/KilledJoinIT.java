@@ -19,7 +19,7 @@ final class KilledJoinIT {
     private static final int SAMPLE = 3;
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.flags());
 
     @BeforeAll
     static void requireTools() {

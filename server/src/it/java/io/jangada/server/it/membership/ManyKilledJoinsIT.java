@@ -16,7 +16,7 @@ import java.util.List;
 @Tag("slow")
 final class ManyKilledJoinsIT {
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(JoinCrashScenario.flags());
 
     @BeforeAll
     static void requireTools() {

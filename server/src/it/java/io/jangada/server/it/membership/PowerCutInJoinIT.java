@@ -30,7 +30,7 @@ final class PowerCutInJoinIT {
                     new SyscallStep("write", "store/reserve", 1));
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.FLAGS);
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.flags());
 
     @Test
     void joinCompletesAfterPowerCuts() throws Exception {
@@ -50,7 +50,7 @@ final class PowerCutInJoinIT {
 
     private static void join(LoopDisks disks) {
         Path folder = disks.data(0).resolveSibling("");
-        try (JoiningMember joiner = new JoiningMember("joiner", folder, EngineActivity.FLAGS)) {
+        try (JoiningMember joiner = new JoiningMember("joiner", folder, EngineActivity.flags())) {
             var _ = joiner.add(CLUSTER.client(), false);
             for (SyscallStep step : STEPS) {
                 Path trace = CLUSTER.directory().resolve("trace");

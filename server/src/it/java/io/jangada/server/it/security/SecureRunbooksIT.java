@@ -43,9 +43,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Follows the runbooks of docs/operations.md and docs/security.md with their commands on a cluster
- * under {@code --secure}. Each member has a loopback address and a certificate of its own. The
- * runbooks share one cluster, because starting members takes most of the time.
+ * Follows the runbooks of the manual with their commands on a cluster under {@code --secure}. Each
+ * member has a loopback address and a certificate of its own. The runbooks share one cluster,
+ * because starting members takes most of the time.
  */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

@@ -6,12 +6,14 @@ import io.jangada.testing.Await;
 @SuppressWarnings("MutablePublicArray") // The flags are passed as varargs.
 public final class EngineActivity {
     /** Flags for a flush, a checkpoint and a log compaction every few writes. */
-    public static final String[] FLAGS = {"--snapshot-count=25", "--snapshot-catchup-entries=10"};
+    public static String[] flags() {
+        return new String[] {"--snapshot-count=25", "--snapshot-catchup-entries=10"};
+    }
 
     /** The same for a test that makes thousands of writes. */
-    public static final String[] RARE_FLAGS = {
-        "--snapshot-count=200", "--snapshot-catchup-entries=100"
-    };
+    public static String[] rareFlags() {
+        return new String[] {"--snapshot-count=200", "--snapshot-catchup-entries=100"};
+    }
 
     private EngineActivity() {}
 
