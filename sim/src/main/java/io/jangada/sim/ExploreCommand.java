@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 
 /** The {@code explore} command: model-checks every interleaving of a few servers, within bounds. */
 @Command(
@@ -162,12 +163,13 @@ final class ExploreCommand implements Callable<Integer> {
             description = "Record the state count as the expected one, in " + FOLDER + ".")
     private boolean record;
 
+    LongSupplier nanoTime = System::nanoTime;
     private long startNanos;
     private long lastProgressNanos;
 
     @Override
     public Integer call() throws IOException {
-        startNanos = System.nanoTime();
+        startNanos = nanoTime.getAsLong();
         boolean allSizes =
                 servers == null
                         && terms == null
@@ -250,10 +252,10 @@ final class ExploreCommand implements Callable<Integer> {
     private ModelCheckResult explore(ModelBounds size) {
         printLine("exploring " + size);
         ModelChecker explorer = new ModelChecker(size, reductions());
-        long start = System.nanoTime();
+        long start = nanoTime.getAsLong();
         ModelCheckResult outcome =
                 explorer.run((states, transitions, waiting, depth) -> {
-                    long now = System.nanoTime();
+                    long now = nanoTime.getAsLong();
                     if (now - lastProgressNanos >= PROGRESS_NANOS) {
                         lastProgressNanos = now;
                         printLine(
@@ -267,7 +269,7 @@ final class ExploreCommand implements Callable<Integer> {
                     }
                     return now - startNanos < minutes * 60 * NANOS_PER_SECOND;
                 });
-        double seconds = (System.nanoTime() - start) / NANOS_PER_SECOND;
+        double seconds = (nanoTime.getAsLong() - start) / NANOS_PER_SECOND;
         printLine(
                 "  %,d distinct states, %,d transitions, depth %d, %.1f s, %.0f states/s"
                         .formatted(

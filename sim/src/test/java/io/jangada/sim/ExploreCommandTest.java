@@ -17,8 +17,13 @@ final class ExploreCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
+    /** Advances with each reading, so that time limits do not depend on the machine. */
+    private long nowNanos;
+
     private int run(String... arguments) {
-        CommandLine line = new CommandLine(new ExploreCommand());
+        ExploreCommand command = new ExploreCommand();
+        command.nanoTime = () -> nowNanos += 100_000_000;
+        CommandLine line = new CommandLine(command);
         line.setOut(new PrintWriter(out));
         line.setErr(new PrintWriter(err));
         return line.execute(arguments);

@@ -13,13 +13,10 @@ public enum ModelFeature {
     REPLICATION,
 
     /** Two voters and a learner change to any set of voters. */
-    MEMBERSHIP("change-committed", "joint-configuration-left", "leader-without-a-vote-steps-down"),
+    MEMBERSHIP("change-committed", "joint-configuration-left", "non-voting-leader-steps-down"),
 
     /** Servers compact their logs while a follower lags. */
-    SNAPSHOT(
-            "snapshot-offered",
-            "snapshot-takes-the-place-of-the-log",
-            "snapshot-of-what-is-in-the-log"),
+    SNAPSHOT("snapshot-offered", "snapshot-replaces-log", "snapshot-matches-log"),
 
     /** Clients read at any server while the leader changes. */
     READ("read-served", "read-confirmed-by-requester", "read-before-the-first-commit"),
