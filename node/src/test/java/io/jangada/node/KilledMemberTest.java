@@ -55,7 +55,7 @@ class KilledMemberTest {
                                 System.getProperty("java.class.path"),
                                 ProposingProcess.class.getName(),
                                 directory.toString())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .redirectError(Path.of("target", "killed-member.log").toFile())
                         .start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (int hundreds = 0; hundreds < 5; hundreds++) {

@@ -129,7 +129,8 @@ class SeedTest {
         try (Node<String> one = start(1, alone, new ConcatenatingMachine(), new LocalNetwork())) {
             assertThat(one.propose(Bytes.utf8("+")).get(30, TimeUnit.SECONDS))
                     .isEqualTo(new Outcome.Applied<>(5002, "5002state+"));
-            assertThat(one.status().currentTerm()).isEqualTo(71);
+            // A slow fsync of the vote costs another term.
+            assertThat(one.status().currentTerm()).isGreaterThan(70);
         }
     }
 

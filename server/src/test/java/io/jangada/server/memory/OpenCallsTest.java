@@ -23,21 +23,19 @@ import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.LeaderResponse;
-import io.jangada.server.etcd.Services;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** What the calls that stay open hold of a member's memory, and how they fare when it is full. */
 public final class OpenCallsTest {
@@ -55,17 +53,7 @@ public final class OpenCallsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         member = TestMember.start(directory);
-        memory = accountOf(member);
-    }
-
-    public static MemoryAccount accountOf(TestMember member) throws ReflectiveOperationException {
-        return ((Services) field(field(member, "member"), "services")).memory();
-    }
-
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
+        memory = member.memory();
     }
 
     @AfterEach
@@ -93,16 +81,7 @@ public final class OpenCallsTest {
 
     private void awaitUnused(MemoryKind... kinds) {
         for (MemoryKind kind : kinds) {
-            await(kind + " is released", () -> memory.usedBytes(kind) == 0);
-        }
-    }
-
-    @SuppressWarnings("ThreadPriorityCheck")
-    public static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.getAsBoolean()) {
-            assertThat(end - System.nanoTime()).as(what).isPositive();
-            Thread.yield();
+            Await.until(kind + " is released", () -> memory.usedBytes(kind) == 0);
         }
     }
 
@@ -130,7 +109,7 @@ public final class OpenCallsTest {
         var elections = ElectionGrpc.newFutureStub(member.channel());
         long won = elections.campaign(campaign()).get().getHeader().getRevision();
         var second = elections.campaign(campaign());
-        await("the second candidate waits", () -> member.replica().store().revision() > won);
+        Await.until("the second candidate waits", () -> member.replica().store().revision() > won);
         assertThat(next(observe()).getKv().getValue()).isEqualTo(LARGE);
         var watch = WatchGrpc.newBlockingV2Stub(member.channel()).watch();
         watch.write(CREATE);
@@ -208,10 +187,10 @@ public final class OpenCallsTest {
         assertThat(next(watch).getCreated()).isTrue();
         fill(MemoryKind.EVENTS);
         put(LARGE);
-        await("the watcher waits", () -> memory.waiterCount(MemoryKind.EVENTS) == 1);
+        Await.until("the watcher waits", () -> memory.waiterCount(MemoryKind.EVENTS) == 1);
         fill(MemoryKind.RESPONSES);
         var observer = observe();
-        await("the observer waits", () -> memory.waiterCount(MemoryKind.RESPONSES) == 1);
+        Await.until("the observer waits", () -> memory.waiterCount(MemoryKind.RESPONSES) == 1);
 
         taken.forEach(Reservation::close);
         assertThat(next(watch).getEvents(0).getKv().getValue()).isEqualTo(LARGE);
@@ -230,6 +209,7 @@ public final class OpenCallsTest {
         assertThat(memory.usedBytes(MemoryKind.STREAMS)).isGreaterThan(LARGE.size());
 
         watch.write(cancel.build());
-        await("the key is released", () -> memory.usedBytes(MemoryKind.STREAMS) < LARGE.size());
+        Await.until(
+                "the key is released", () -> memory.usedBytes(MemoryKind.STREAMS) < LARGE.size());
     }
 }

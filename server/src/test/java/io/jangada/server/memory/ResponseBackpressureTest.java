@@ -23,7 +23,6 @@ import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.session.SessionCalls;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,17 +57,11 @@ final class ResponseBackpressureTest {
     @BeforeAll
     static void start() throws Exception {
         member = TestMember.start(directory);
-        account = ((Services) field(field(member, "member"), "services")).memory();
+        account = member.memory();
         kv = KVGrpc.newBlockingStub(member.channel());
         futureKv = KVGrpc.newFutureStub(member.channel());
         taken = account.newClient().newReservation(MemoryKind.RESPONSES);
         MetricsScrape.await(member, "jangada_store_on_disk", 1);
-    }
-
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
     }
 
     @AfterAll

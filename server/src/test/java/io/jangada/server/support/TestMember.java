@@ -15,8 +15,10 @@ import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.member.MemberServer;
+import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
@@ -259,5 +261,15 @@ public final class TestMember implements AutoCloseable {
         assertThat(thrown).isNotNull();
         assertThat(thrown.getStatus().getCode()).isEqualTo(code);
         assertThat(thrown.getStatus().getDescription()).isEqualTo(text);
+    }
+
+    public MemoryAccount memory() throws ReflectiveOperationException {
+        return ((Services) field(field(member, "services"), "services")).memory();
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 }

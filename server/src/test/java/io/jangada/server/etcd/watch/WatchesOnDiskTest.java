@@ -52,12 +52,12 @@ import io.jangada.server.gateway.GatewayWebSocketTest;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.OpenCallsTest;
 import io.jangada.server.memory.Reservation;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -276,7 +276,7 @@ final class WatchesOnDiskTest {
     @Test
     void stalledJsonClientMakesRoomForAnother() throws Exception {
         fill(2 * KEYS, VALUE.repeat(2), 0);
-        MemoryAccount memory = OpenCallsTest.accountOf(member);
+        MemoryAccount memory = member.memory();
         try (Socket stalled = new Socket();
                 Reservation rest = memory.newClient().newReservation(MemoryKind.RESPONSES)) {
             stalled.setReceiveBufferSize(4096);
@@ -292,7 +292,7 @@ final class WatchesOnDiskTest {
                                     stalled.getInputStream(), StandardCharsets.UTF_8));
             while (!in.readLine().contains("created")) {}
             apply(DeleteRange.of(Span.prefix(Key.of("k/"))));
-            OpenCallsTest.await(
+            Await.until(
                     "the events are being sent",
                     () -> memory.usedBytes(MemoryKind.RESPONSES) > 256 << 10);
             rest.forceResize(memory.freeBytes(MemoryKind.RESPONSES));
