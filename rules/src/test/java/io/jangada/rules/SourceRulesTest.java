@@ -32,9 +32,7 @@ final class SourceRulesTest {
         String text = SourceTree.read(ROOT.resolve(path));
         List<RuleViolation> found = new ArrayList<>(TextRules.citations(path, text, HEADINGS));
         if (path.endsWith(".md")) {
-            Path folder = ROOT.resolve(path).resolveSibling("");
-            found.addAll(
-                    TextRules.links(path, text, target -> Files.exists(folder.resolve(target))));
+            found.addAll(TextRules.links(path, text, target -> exists(ROOT.resolve(path), target)));
         } else {
             found.addAll(TextRules.markers(path, text));
         }
@@ -43,6 +41,20 @@ final class SourceRulesTest {
             found.addAll(JavaSourceRules.violations(path, text));
         }
         return found.stream();
+    }
+
+    private static boolean exists(Path page, String target) {
+        String[] parts = target.split("#", 2);
+        Path file = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+        return Files.exists(file)
+                && (parts.length == 1 || TextRules.hasAnchor(SourceTree.read(file), parts[1]));
+    }
+
+    @Test
+    void followsALinkToItsHeading() {
+        Path readme = ROOT.resolve("README.md");
+        assertThat(exists(readme, "docs/rules.md#i-invariants")).isTrue();
+        assertThat(exists(readme, "#i-invariants")).isFalse();
     }
 
     @Test
@@ -188,9 +200,13 @@ final class SourceRulesTest {
                 [not](a-link.md)
                 ```
                 """;
-        assertThat(TextRules.links("A.md", text, Set.of("docs/one.md", "two.md")::contains))
+        assertThat(
+                        TextRules.links(
+                                "A.md",
+                                text,
+                                Set.of("docs/one.md", "two.md#part", "#here")::contains))
                 .isEmpty();
-        assertThat(TextRules.links("A.md", text, Set.of("docs/one.md")::contains))
+        assertThat(TextRules.links("A.md", text, Set.of("docs/one.md", "#here")::contains))
                 .containsExactly(new RuleViolation("A.md", 1, "broken link: two.md#part"));
     }
 

@@ -2,6 +2,7 @@ package io.jangada.rules;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -25,7 +26,8 @@ final class TextRules {
     private static final Pattern ENUMERATION = Pattern.compile("\\s*(,|,? and|,? or|to|–|-)\\s*");
     private static final Pattern COMMENT_LEADER = Pattern.compile("\\n[ \\t]*(?:///?|\\*(?!/)|#)?");
     private static final Pattern LINK = Pattern.compile("\\[[^\\]\\n]*]\\(([^)\\s]+)\\)");
-    private static final Pattern EXTERNAL_OR_ANCHOR = Pattern.compile("(?i)(https?|mailto):.*|#.*");
+    private static final Pattern EXTERNAL = Pattern.compile("(?i)(https?|mailto):.*");
+    private static final Pattern HEADING = Pattern.compile("^#+ (.*)", Pattern.MULTILINE);
     private static final Pattern CODE_IN_MARKDOWN =
             Pattern.compile("^```.*?^```|`[^`\\n]*`", Pattern.MULTILINE | Pattern.DOTALL);
 
@@ -97,14 +99,22 @@ final class TextRules {
         Matcher link = LINK.matcher(prose);
         while (link.find()) {
             String target = link.group(1);
-            if (!EXTERNAL_OR_ANCHOR.matcher(target).matches()
-                    && !exists.test(target.replaceFirst("#.*", ""))) {
+            if (!EXTERNAL.matcher(target).matches() && !exists.test(target)) {
                 found.add(
                         new RuleViolation(
                                 path, line(text, link.start()), "broken link: " + target));
             }
         }
         return found;
+    }
+
+    /** Whether a heading of the page has this anchor, as GitHub derives it. */
+    static boolean hasAnchor(String page, String anchor) {
+        return HEADING.matcher(page)
+                .results()
+                .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+                .anyMatch(
+                        title -> title.replaceAll("[^\\w -]", "").replace(' ', '-').equals(anchor));
     }
 
     private static List<RuleViolation> findAll(

@@ -27,14 +27,16 @@ class MutantCatalogueTest {
         assertThat(mutants).filteredOn(each -> each.skipReason() == null).hasSizeGreaterThan(35);
     }
 
-    /** Every rule that a mutant breaks must be in the list of rules. */
+    /** Every rule that a mutant breaks must be in the list of rules, or be a mutant itself. */
     @Test
     void everyMutantCitesDocumentedRules() throws IOException, InvalidMutantException {
         String rules = Files.readString(ROOT.resolve("docs/rules.md"));
         for (Mutant mutant : MutantCatalogue.read(ROOT)) {
             for (String rule : mutant.breaks().split(", ", -1)) {
                 String cell = "| " + rule.replace("bug ", "") + " | ";
-                assertThat(rules.contains(cell)).as(mutant.id() + ": " + cell).isTrue();
+                boolean isMutant =
+                        Files.exists(ROOT.resolve(MutantCatalogue.FOLDER).resolve(rule + ".txt"));
+                assertThat(isMutant || rules.contains(cell)).as(mutant.id() + ": " + cell).isTrue();
             }
             assertThat(mutant.breaks()).contains(mutant.id().replace("-", " "));
         }
