@@ -91,7 +91,9 @@
     <undocumented.packages>*.internal,*.internal.*,*.cli,*.cli.*</undocumented.packages>
     <!-- No "exports": it would make every user of a module require JSpecify's annotations. -->
     <xlint>-Xlint:all,-processing,-classfile,-exports,-missing-explicit-ctor</xlint>
-    <errorprone>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone>
+    <!-- Plain ./check narrows Error Prone to NullAway with this, which halves the time of the build. -->
+    <errorprone.filter/>
+    <errorprone>-Xplugin:ErrorProne ${errorprone.filter} -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone>
   </properties>
 
   <dependencyManagement>

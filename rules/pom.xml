@@ -14,6 +14,8 @@
   <properties>
     <!-- This module has only tests, and javac would warn about the missing directory of main classes. -->
     <xlint>-Xlint:all,-processing,-classfile,-path</xlint>
+    <!-- The adapters are tested sooner than the core modules, so these tests run with them. -->
+    <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>
