@@ -15,7 +15,15 @@ import javax.net.ssl.SSLSession;
 /** The context of a call that has no connection and never ends. */
 public final class FakeCallContext extends CallContext {
     private @Nullable CallMemory callMemory;
-    private final ScheduledExecutorService loop = EventLoops.connections().next();
+    private final ScheduledExecutorService loop;
+
+    public FakeCallContext() {
+        this(EventLoops.connections().next());
+    }
+
+    public FakeCallContext(ScheduledExecutorService loop) {
+        this.loop = loop;
+    }
 
     @Override
     public ScheduledExecutorService eventLoop() {

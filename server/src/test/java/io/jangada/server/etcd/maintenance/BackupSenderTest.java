@@ -29,6 +29,7 @@ import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.legacy.BackupMemoryLimit;
 import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.Await;
+import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +50,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -440,28 +442,24 @@ class BackupSenderTest {
     }
 
     @Test
-    void keepsSlowClientThatMeetsMinimumRate() {
-        FakeClient client = send(backups(Duration.ofSeconds(1)), 1);
-        for (int i = 0; i < 30; i++) {
-            LockSupport.parkNanos(100_000_000);
-            client.allow(1);
-        }
-        Await.until(() -> client.received == 31);
-        assertThat(client.status).isNull();
-        client.cancel();
-        Await.until(() -> openSnapshots.get() == 0);
-    }
+    void abortsClientOnlyBelowMinimumRate() {
+        EmbeddedChannel time = new EmbeddedChannel();
+        time.freezeTime();
+        FakeClient client = new FakeClient();
+        new FakeCallContext(time.eventLoop())
+                .runInContext(() -> backups(LONG).send(BackupFormat.AUTO, client));
 
-    /** A slow client keeps the snapshot's memory for as long as it reads. */
-    @Test
-    void abortsClientBelowMinimumRate() {
-        FakeClient client = send(backups(Duration.ofMillis(200)), 1);
-        for (int i = 0; i < 40 && client.status == null; i++) {
-            LockSupport.parkNanos(150_000_000);
-            client.allow(1);
+        // The minimum is two chunks, and the sender may count one an interval late.
+        for (int chunks : new int[] {3, 3, 3, 3, 1, 1}) {
+            int expected = client.received + chunks;
+            client.allow(chunks);
+            Await.until(() -> client.received == expected || client.status != null);
+            time.advanceTimeBy(LONG.toNanos(), TimeUnit.NANOSECONDS);
+            time.runScheduledPendingTasks();
         }
+
+        assertThat(client.received).isGreaterThan(12);
         assertThat(client.awaitStatus().getCode()).isEqualTo(Status.Code.ABORTED);
-        assertThat(client.received).isLessThan(20);
         assertThat(openSnapshots).hasValue(0);
     }
 
