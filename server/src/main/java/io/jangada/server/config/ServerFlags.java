@@ -154,9 +154,7 @@ public final class ServerFlags {
                             "snapshot-count",
                             clamped("COUNT", 0, Long.MAX_VALUE).defaultAt(0L),
                             SnapshotPolicy.DEFAULT.entries())
-                    .help(
-                            "Take a snapshot after this many log entries, but not before they"
-                                    + " amount to 1/16 of the store's size.");
+                    .help("Take a snapshot after this many log entries.");
     public static final Flag<Long> SNAPSHOT_BYTES =
             LIMITS.flag(
                             "snapshot-bytes",
