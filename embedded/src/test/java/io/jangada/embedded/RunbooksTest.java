@@ -62,6 +62,8 @@ final class RunbooksTest extends ClusterTestBase {
     }
 
     private void readmitMemberWithLostDisk() throws IOException {
+        // The peers refuse a new disk only if they have met the old one.
+        assertThat(cluster.sum(3)).isEqualTo(SUM);
         cluster.stop(3);
         Files.move(cluster.directory(3), root.resolve("lost"));
         cluster.start(cluster.joiner(3, 1));
