@@ -118,9 +118,7 @@ public final class TestMember implements AutoCloseable {
 
     public Replica replica() {
         try {
-            Field replica = MemberServer.class.getDeclaredField("replica");
-            replica.setAccessible(true);
-            return (Replica) replica.get(member);
+            return (Replica) field(member, "replica");
         } catch (ReflectiveOperationException renamed) {
             throw new LinkageError("the member has no field named replica", renamed);
         }
@@ -154,9 +152,7 @@ public final class TestMember implements AutoCloseable {
 
     /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */
     public void closeNode() throws ReflectiveOperationException {
-        Field node = MemberServer.class.getDeclaredField("node");
-        node.setAccessible(true);
-        ((Node<?>) node.get(member)).close();
+        ((Node<?>) field(member, "node")).close();
     }
 
     public void awaitQuorumLost() {
