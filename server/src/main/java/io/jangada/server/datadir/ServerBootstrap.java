@@ -37,7 +37,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Holds the server's flags and its store against the directory that a {@link Host} opens. */
+/** Checks the server's flags and store against the directory that a {@link Host} opens. */
 public final class ServerBootstrap implements HostApplication<StartupException> {
     private static final System.Logger LOG = System.getLogger(ServerBootstrap.class.getName());
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);

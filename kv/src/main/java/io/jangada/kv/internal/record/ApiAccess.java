@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 
-/** Converts between records and the API's types without a copy, by means that the API hides. */
+/** Converts between records and the API's types without copying their bytes. */
 public abstract class ApiAccess {
     private static @Nullable ApiAccess installed;
 

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** Implements {@link Watches}: the shared pass of the synced watchers, and who takes part in it. */
+/** Implements {@link Watches}: reads each new change once for all synced watchers. */
 public final class EventDispatcher {
     /** The most groups that receive their part of a large revision in one step. */
     private static final int GROUPS_PER_STEP = 256;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a founder has heard from the other founders, and what it may do in consequence. Immutable;
+ * What a founder has received from other founders, and what it may do in consequence. Immutable;
  * the {@link FoundingGuard} replaces it as hellos are answered.
  *
  * @param contacts the other founders; none unless this founder has an empty log or a new cluster

@@ -11,7 +11,7 @@ import io.jangada.node.storage.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of the reading phase.
+ * What recovery has read from disk, before it writes anything.
  *
  * @param lastSegmentStart the log position at the start of the last segment
  * @param tail the records kept from the last segment

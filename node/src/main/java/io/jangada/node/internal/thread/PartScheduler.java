@@ -17,7 +17,7 @@ public interface PartScheduler extends Clock {
     /**
      * Returns a runner for parts that stop together.
      *
-     * @param onFailure is told why, when a part has thrown. That part gets no more turns
+     * @param onFailure receives the cause when a part throws. That part gets no more turns
      */
     default PartRunner newRunner(String name, BiConsumer<String, Throwable> onFailure) {
         return new PartThreads(name, onFailure);

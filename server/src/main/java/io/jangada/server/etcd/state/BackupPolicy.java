@@ -7,7 +7,7 @@ public interface BackupPolicy {
     /** Returns a check of whether a snapshot that is taken now has come to keep too much. */
     BooleanSupplier track();
 
-    /** What the client is told then. */
+    /** The error that the client receives when its backup exceeds the limit. */
     EtcdError error();
 
     /** What the log says then. */
