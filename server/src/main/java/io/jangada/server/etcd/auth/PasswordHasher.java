@@ -38,6 +38,8 @@ final class PasswordHasher {
     private final String unmatchableHash;
 
     private final Executor threads = newPool();
+    private final VerifiedPasswords verified =
+            new VerifiedPasswords(BCrypt::checkpw, System::nanoTime);
 
     /**
      * @param cost bcrypt's cost factor; each increment doubles the time
@@ -87,7 +89,7 @@ final class PasswordHasher {
         try {
             byte[] decoded = Base64.getDecoder().decode(hash == null ? unmatchableHash : hash);
             String bcrypt = ByteString.copyFrom(decoded).toStringUtf8();
-            return BCrypt.checkpw(password, bcrypt);
+            return verified.matches(password, bcrypt);
         } catch (IllegalArgumentException malformed) {
             return false;
         }
