@@ -259,6 +259,10 @@ public final class MemoryAccount {
             }
             reservation.closed = close;
             endWait(reservation, /* served= */ false);
+            if (close && reservation.lane.large && reservation.lane.kind == MemoryKind.RESPONSES) {
+                reservation.lane.onResponseEnded(
+                        reservation.client, nanoClock.getAsLong() - reservation.resizedNanos);
+            }
             move(reservation, bytes);
             granted = serveWaiters();
         }
@@ -336,6 +340,9 @@ public final class MemoryAccount {
         reservation.grantedInLifoTurn = lifoTurn;
         reservation.lane = laneFor(reservation.lane.kind, bytes);
         reservation.bytes = bytes;
+        if (reservation.lane.large) {
+            reservation.resizedNanos = nanoClock.getAsLong();
+        }
         add(reservation, bytes);
     }
 

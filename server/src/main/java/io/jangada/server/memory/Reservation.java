@@ -18,6 +18,9 @@ public final class Reservation implements AutoCloseable {
     long headroomBytes;
     boolean grantedInLifoTurn;
 
+    /** When it last got its size, if that is large. */
+    long resizedNanos;
+
     /** Whether its call can wait only briefly. Set before the first change of size. */
     boolean urgent;
 

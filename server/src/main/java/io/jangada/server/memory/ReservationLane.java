@@ -3,8 +3,11 @@ package io.jangada.server.memory;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.NavigableSet;
+import java.util.SequencedSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The small or the large reservations of one kind, and those that wait to join them. Guarded by the
@@ -17,8 +20,14 @@ import java.util.TreeSet;
  * <p>Once a holder has stalled, the waiters may be stalled too, which shows only seconds after each
  * has got its turn. Until the queue is empty, the newest waiters then get every second turn, and
  * further turns while they hold less than half of the lane (adaptive LIFO).
+ *
+ * <p>Equal bytes are not equal time: a reader that stalls holds a response far longer than one that
+ * reads. Once a response was slow, each prompt one therefore passes a bonus turn to its client's
+ * next waiter. At most every second turn is a bonus turn.
  */
 final class ReservationLane {
+    private static final long PROMPT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
     /**
      * A waiting reservation.
      *
@@ -49,6 +58,9 @@ final class ReservationLane {
                     Comparator.comparingLong(Waiter::finishTag).thenComparingLong(Waiter::arrival));
     private final NavigableSet<Waiter> waitersByArrival =
             new TreeSet<>(Comparator.comparingLong(Waiter::arrival));
+    private final SequencedSet<Waiter> bonusTurns = new LinkedHashSet<>();
+    private boolean bonusEnabled;
+    private boolean lastTurnWasBonus;
     private boolean lifoEnabled;
     private boolean lastTurnWasLifo;
     private int urgentWaiters;
@@ -93,6 +105,23 @@ final class ReservationLane {
         lifoEnabled = !waiters.isEmpty();
     }
 
+    void onResponseEnded(ClientMemory client, long heldNanos) {
+        if (heldNanos > PROMPT_NANOS_MAX) {
+            bonusEnabled = !waiters.isEmpty();
+        } else if (bonusEnabled && client.waiterCounts[index] > 0) {
+            waitersByArrival.stream()
+                    .filter(each ->
+                            each.reservation().client.equals(client) && !bonusTurns.contains(each))
+                    .findFirst()
+                    .ifPresent(bonusTurns::add);
+        }
+    }
+
+    /** Begun responses go first, because they hold memory while they wait. */
+    private boolean isBonusTurn() {
+        return !bonusTurns.isEmpty() && !lastTurnWasBonus && bytesHeldByWaiters == 0;
+    }
+
     boolean isLifoTurn() {
         return lifoEnabled && (!lastTurnWasLifo || lifoBytes < usedBytes / 2);
     }
@@ -100,6 +129,9 @@ final class ReservationLane {
     @Nullable Waiter next() {
         if (waiters.isEmpty()) {
             return null;
+        }
+        if (isBonusTurn()) {
+            return bonusTurns.getFirst();
         }
         return isLifoTurn() ? waitersByArrival.last() : waiters.first();
     }
@@ -141,6 +173,7 @@ final class ReservationLane {
 
     private void remove(Waiter waiter) {
         waiters.remove(waiter);
+        bonusTurns.remove(waiter);
         waitersByArrival.remove(waiter);
     }
 
@@ -148,13 +181,15 @@ final class ReservationLane {
     void dequeue(Waiter waiter, boolean served) {
         if (served) {
             lastTurnWasLifo = isLifoTurn();
+            lastTurnWasBonus = isBonusTurn();
         }
         remove(waiter);
         lifoEnabled &= !waiters.isEmpty();
+        bonusEnabled &= !waiters.isEmpty();
         urgentWaiters -= waiter.reservation().urgent ? 1 : 0;
         bytesHeldByWaiters -= waiter.heldBytes();
         waiter.reservation().client.waiterCounts[index]--;
-        if (served && !lastTurnWasLifo) {
+        if (served && !lastTurnWasLifo && !lastTurnWasBonus) {
             long startTag = waiter.finishTag() - waiter.bytes();
             virtualTime =
                     Math.max(virtualTime + Math.ceilDiv(waiter.bytes(), waitersPeak), startTag);

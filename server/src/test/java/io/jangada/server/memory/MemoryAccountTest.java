@@ -58,6 +58,26 @@ final class MemoryAccountTest {
     }
 
     @Test
+    void promptReaderGetsEverySecondTurnAmongStalledOnes() {
+        Reservation stalled = hold(RESPONSES, MIB);
+        fill(RESPONSES, MIB);
+        ClientMemory reader = account.newClient();
+        List<Reservation> served = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            Reservation next = i < 10 ? reader.newReservation(RESPONSES) : empty(RESPONSES);
+            assertThat(next.resizeOrWait(MIB, () -> served.add(next))).isFalse();
+        }
+
+        for (Reservation holder = stalled; served.size() < 20; holder = served.getLast()) {
+            nowNanos += holder.client.equals(reader) ? 1_000_000 : 3_000_000_000L;
+            holder.close();
+        }
+
+        assertThat(served.subList(0, 10)).filteredOn(each -> each.client.equals(reader)).hasSize(6);
+        assertThat(served).filteredOn(each -> each.client.equals(reader)).hasSize(10);
+    }
+
+    @Test
     void burstLeavesRoomForWhatCannotWait() {
         fill(RESPONSES, MIB);
         fill(UPLOADS, MIB);
