@@ -2,7 +2,6 @@ package io.jangada.database;
 
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.DecodedCommand;
-import io.jangada.database.internal.codec.EnumCodes;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.Command;
@@ -24,9 +23,9 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Encodes and decodes the commands in log entries; {@code database/DESIGN.md} gives the format. The
@@ -52,6 +51,12 @@ public final class Commands {
     private static final int FIRST_FLAG = 1;
     private static final int SECOND_FLAG = 2;
     private static final int THIRD_FLAG = 4;
+
+    // The code of a constant is its position here. A test pins every code.
+    private static final List<Compare.Target> TARGETS = List.of(Compare.Target.values());
+    private static final List<Compare.Relation> RELATIONS = List.of(Compare.Relation.values());
+    private static final List<Range.Order> SORT_ORDERS = List.of(Range.Order.values());
+    private static final List<Range.Target> SORT_TARGETS = List.of(Range.Target.values());
 
     /** The command names, indexed by type. */
     private static final List<String> NAMES =
@@ -213,8 +218,8 @@ public final class Commands {
     }
 
     private static void compare(Compare compare, FieldEncoder to) {
-        to.oneByte(EnumCodes.of(compare.target()));
-        to.oneByte(EnumCodes.of(compare.relation()));
+        to.oneByte(TARGETS.indexOf(compare.target()));
+        to.oneByte(RELATIONS.indexOf(compare.relation()));
         to.span(compare.span());
         if (compare.target() == Compare.Target.VALUE) {
             to.value(compare.value());
@@ -228,8 +233,8 @@ public final class Commands {
         to.span(range.span());
         to.signed(range.revision());
         to.signed(range.limit());
-        to.oneByte(EnumCodes.of(range.sort().order()));
-        to.oneByte(EnumCodes.of(range.sort().target()));
+        to.oneByte(SORT_ORDERS.indexOf(range.sort().order()));
+        to.oneByte(SORT_TARGETS.indexOf(range.sort().target()));
         to.signed(range.filter().minModRevision());
         to.signed(range.filter().maxModRevision());
         to.signed(range.filter().minCreateRevision());
@@ -288,10 +293,7 @@ public final class Commands {
 
     private static LeaseCheckpoint checkpoint(FieldDecoder from) {
         long keeper = from.signed();
-        List<LeaseCheckpoint.Remaining> leases = new ArrayList<>();
-        for (int left = from.count(); left > 0; left--) {
-            leases.add(new LeaseCheckpoint.Remaining(from.signed(), from.signed()));
-        }
+        var leases = from.list(() -> new LeaseCheckpoint.Remaining(from.signed(), from.signed()));
         return new LeaseCheckpoint(keeper, leases);
     }
 
@@ -299,32 +301,24 @@ public final class Commands {
         if (depth > Rules.DEPTH_MAX) {
             throw from.malformed("transactions nest deeper than " + Rules.DEPTH_MAX);
         }
-        List<Compare> compares = new ArrayList<>();
-        for (int left = from.count(); left > 0; left--) {
-            compares.add(compare(from));
-        }
-        return new Txn(compares, operations(depth, from), operations(depth, from));
+        Supplier<Operation> operation = () -> operation(depth, from);
+        return new Txn(from.list(() -> compare(from)), from.list(operation), from.list(operation));
     }
 
-    private static List<Operation> operations(int depth, FieldDecoder from) {
-        List<Operation> operations = new ArrayList<>();
-        for (int left = from.count(); left > 0; left--) {
-            int type = from.oneByte();
-            operations.add(
-                    switch (type) {
-                        case RANGE -> range(from);
-                        case PUT -> put(from);
-                        case DELETE_RANGE -> deleteRange(from);
-                        case TXN -> txn(depth + 1, from);
-                        default -> throw from.malformed("unknown operation type " + type);
-                    });
-        }
-        return operations;
+    private static Operation operation(int depth, FieldDecoder from) {
+        int type = from.oneByte();
+        return switch (type) {
+            case RANGE -> range(from);
+            case PUT -> put(from);
+            case DELETE_RANGE -> deleteRange(from);
+            case TXN -> txn(depth + 1, from);
+            default -> throw from.malformed("unknown operation type " + type);
+        };
     }
 
     private static Compare compare(FieldDecoder from) {
-        Compare.Target target = EnumCodes.target(from);
-        Compare.Relation relation = EnumCodes.relation(from);
+        Compare.Target target = from.oneOf(TARGETS, "compare target");
+        Compare.Relation relation = from.oneOf(RELATIONS, "compare relation");
         Span span = from.span();
         return target == Compare.Target.VALUE
                 ? Compare.of(span, relation, from.value())
@@ -336,7 +330,12 @@ public final class Commands {
         Span span = from.span();
         long revision = from.signed();
         long limit = from.signed();
-        Range.Sort sort = EnumCodes.sort(from);
+        int order = from.oneByte();
+        int target = from.oneByte();
+        Range.Sort sort = Range.Sort.of(order, target);
+        if (sort == null) {
+            throw from.malformed("unknown sort order " + order + " or sort target " + target);
+        }
         Range.Filter filter =
                 new Range.Filter(from.signed(), from.signed(), from.signed(), from.signed());
         boolean keysOnly = (flags & FIRST_FLAG) != 0;

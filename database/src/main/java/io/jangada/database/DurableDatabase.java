@@ -1,6 +1,7 @@
 package io.jangada.database;
 
 import io.jangada.database.internal.engine.CheckpointImage;
+import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
 import io.jangada.database.internal.engine.PendingResults;
@@ -117,23 +118,16 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         this.directory = directory;
         this.cacheBytes = cacheBytes;
         this.listener = listener;
-        this.salvager =
-                new StoreSalvager(
+        CopyContext copies =
+                new CopyContext(
                         database,
                         database::forwardCommandsTo,
                         directory,
                         cacheBytes,
                         usableBytes,
                         stepBytes);
-        this.converter =
-                new StoreConverter(
-                        database,
-                        database::forwardCommandsTo,
-                        directory,
-                        cacheBytes,
-                        usableBytes,
-                        stepBytes,
-                        listener);
+        this.salvager = new StoreSalvager(copies);
+        this.converter = new StoreConverter(copies, listener);
     }
 
     /**

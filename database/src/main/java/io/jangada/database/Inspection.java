@@ -5,8 +5,6 @@ import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Lease;
-import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 
@@ -37,18 +35,12 @@ public final class Inspection {
                         }
 
                         @Override
-                        public void auth(AuthStore.State state) {}
-
-                        @Override
                         public void header(StoreSnapshotHeader header) {
                             revision = header.revision();
                             compactRevision = header.compactRevision();
                             withHistory.addLeases(header.leases());
                             withoutHistory.addLeases(header.leases());
                         }
-
-                        @Override
-                        public void lease(Lease lease) {}
 
                         @Override
                         public void version(KeyValue version) {

@@ -147,23 +147,7 @@ public record Config(
 
     /** Returns a copy with the given initial configuration. */
     public Config withMembers(Members initial) {
-        return new Config(
-                self,
-                initial,
-                group,
-                core,
-                proposalsMax,
-                proposalBytesMax,
-                readsMax,
-                commandBytesMax,
-                framesMax,
-                frameBytesMax,
-                applyBytesMax,
-                applyLagMax,
-                requestTimeout,
-                blackBoxBytes,
-                snapshots,
-                priority);
+        return with(initial, proposalBytesMax, commandBytesMax);
     }
 
     /** Returns a copy with the given snapshot policy. */
@@ -198,15 +182,19 @@ public record Config(
      * see {@link io.jangada.node.storage.Limits#payloadBytesMax} and {@link ClusterVersion}.
      */
     public Config withCommandBytesMax(int bytes) {
+        return with(members, Math.max(proposalBytesMax, 2L * bytes), bytes);
+    }
+
+    private Config with(Members initial, long proposalBytes, int commandBytes) {
         return new Config(
                 self,
-                members,
+                initial,
                 group,
                 core,
                 proposalsMax,
-                Math.max(proposalBytesMax, 2L * bytes),
+                proposalBytes,
                 readsMax,
-                bytes,
+                commandBytes,
                 framesMax,
                 frameBytesMax,
                 applyBytesMax,

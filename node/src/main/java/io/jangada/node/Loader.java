@@ -1,10 +1,8 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.apply.FragmentSnapshot;
 import io.jangada.node.internal.apply.HeaderSplitter;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
-import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
@@ -64,13 +62,8 @@ public interface Loader {
      * {@code machine}.
      */
     static Loader ofMember(Loader machine) {
-        Loader envelope =
-                SnapshotEnvelope.unwrap(
-                        machine,
-                        new SnapshotTrigger(SnapshotPolicy.DEFAULT),
-                        new NodeState(VersionSupport.DEFAULT),
-                        ignored -> {});
-        return FragmentSnapshot.skip(envelope);
+        return SnapshotEnvelope.unwrap(
+                new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT), version -> machine);
     }
 
     /**
@@ -78,7 +71,7 @@ public interface Loader {
      * {@code header} at the end, just before {@link #end} is called on {@code body}.
      */
     static Loader withHeader(Consumer<Bytes> header, Loader body) {
-        return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), body);
+        return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), () -> body);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotGuard;
-import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
 import io.jangada.node.internal.driver.CommitHint;
@@ -15,16 +14,11 @@ import io.jangada.node.internal.driver.JournalEvents;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
-import io.jangada.node.internal.progress.ApplyMonitor;
 import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.MessageSender;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
-import io.jangada.node.internal.queue.RequestWatchdog;
-import io.jangada.node.internal.recorder.FlightRecorder;
-import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
@@ -57,7 +51,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -95,6 +88,10 @@ public final class Member<R> {
     /** A longer timeout is shortened to this, so that its deadline cannot overflow. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
+    // Node adds the parts that need real threads to these two.
+    final MemberContext<R> context;
+    final Driver<R> driver;
+
     private final Config config;
     private final Clock clock;
     private final Wakes wakes;
@@ -105,10 +102,7 @@ public final class Member<R> {
     private final Applier<R> applier;
     private final QueryRunner queries;
     private final IndexWaiters indexWaiters;
-    private final Driver<R> driver;
-    private final MemberContext<R> context;
     private final NodeMetrics metrics;
-    private final FlightRecorder flightRecorder;
     private final SnapshotWorker snapshotWorker;
     private final StartupGate startupGate;
     private final ReadinessRules readiness;
@@ -146,7 +140,7 @@ public final class Member<R> {
                         instruments,
                         versions,
                         true);
-        member.stopRoutineWakes();
+        member.inbox.stopRoutineWakes();
         member.setScrubPolicy(ScrubPolicy.DEFAULT);
         return member;
     }
@@ -198,12 +192,17 @@ public final class Member<R> {
             Instruments instruments,
             VersionSupport versions,
             boolean shortcuts) {
-        NodeState state = new NodeState(versions);
+        NodeState state = new NodeState(versions, config.snapshots());
         this.config = config;
         this.clock = clock;
         this.wakes = wakes;
         this.journal = storage.journal();
-        this.inbox = inbox(config, wakes.driver());
+        this.inbox =
+                new DriverInbox(
+                        config.framesMax(),
+                        config.frameBytesMax(),
+                        config.core().electionTimeoutMin() / 1_000_000,
+                        wakes.driver());
         inbox.publishVersions(versions, state::clusterVersion);
         this.proposals = new PendingProposals<>(config.proposalsMax(), config.proposalBytesMax());
         this.reads = new PendingReads(config.readsMax());
@@ -217,7 +216,6 @@ public final class Member<R> {
                         config.self(),
                         boot,
                         inbox,
-                        new SnapshotTrigger(config.snapshots()),
                         snapshotGuard,
                         state,
                         clock,
@@ -268,7 +266,6 @@ public final class Member<R> {
                         instruments,
                         latencies,
                         List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
-        this.flightRecorder = driver.recorder();
         this.metrics = new NodeMetrics(driver, context, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
         this.readiness =
@@ -311,14 +308,6 @@ public final class Member<R> {
                             + name
                             + " is none");
         }
-    }
-
-    private static DriverInbox inbox(Config config, Runnable wake) {
-        return new DriverInbox(
-                config.framesMax(),
-                config.frameBytesMax(),
-                config.core().electionTimeoutMin() / 1_000_000,
-                wake);
     }
 
     /** See {@link Node#propose(Bytes)}. */
@@ -425,20 +414,19 @@ public final class Member<R> {
 
     /** See {@link Node#read(ReadMode)}. */
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
-        return startRead(mode, false);
+        return startRead(mode, PendingReads.Kind.APPLIED);
     }
 
     /** See {@link Node#readDirect}. */
     public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
-        return startRead(mode, true);
+        return startRead(mode, PendingReads.Kind.DIRECT);
     }
 
-    private CompletableFuture<ReadOutcome> startRead(ReadMode mode, boolean direct) {
+    private CompletableFuture<ReadOutcome> startRead(ReadMode mode, PendingReads.Kind kind) {
         if (driver.isBehind()) {
             return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
         }
-        CompletableFuture<ReadOutcome> read =
-                startupGate.track(direct ? reads.offerDirect(mode) : reads.offer(mode));
+        CompletableFuture<ReadOutcome> read = startupGate.track(reads.offer(mode, kind));
         wakes.driver().run();
         return read;
     }
@@ -551,8 +539,8 @@ public final class Member<R> {
         wakes.driver().run();
         return round.thenApply(outcome ->
                 outcome instanceof ReadOutcome.Ready
-                        && driver.published().status().role() == Standing.LEADER
-                        && driver.published().status().currentTerm() == before.currentTerm());
+                        && status().role() == Standing.LEADER
+                        && status().currentTerm() == before.currentTerm());
     }
 
     /** See {@link Node#snapshot}. */
@@ -564,11 +552,6 @@ public final class Member<R> {
     CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
         return applier.backups()
                 .submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout));
-    }
-
-    /** See {@link Node#reportSnapshotFailure}. */
-    void reportSnapshotFailure(long index, Throwable cause) {
-        snapshotWorker.guard().report(Step.BACKUP, index, Objects.requireNonNull(cause, "cause"));
     }
 
     /**
@@ -654,7 +637,9 @@ public final class Member<R> {
             @Override
             public boolean turn() {
                 driver.applyMonitor().onTurnStarted();
-                boolean worked = applyAndQuery();
+                boolean worked = applier.turn();
+                indexWaiters.completeApplied();
+                worked |= queries.runQueued();
                 driver.applyMonitor().onTurnEnded();
                 return worked;
             }
@@ -664,22 +649,6 @@ public final class Member<R> {
                 return applier.patience(usual);
             }
         };
-    }
-
-    RequestWatchdog newWatchdog() {
-        return new RequestWatchdog(
-                clock, config.requestTimeout(), proposals, reads, driver.requestQueues());
-    }
-
-    /** See {@link Applier#flushMachine}. A member that has failed does not flush. */
-    @Nullable BooleanSupplier flushMachine() {
-        return isStopped() ? null : applier.flushMachine();
-    }
-
-    private boolean applyAndQuery() {
-        boolean applied = applier.turn();
-        indexWaiters.completeApplied();
-        return queries.runQueued() || applied;
     }
 
     /**
@@ -710,7 +679,7 @@ public final class Member<R> {
 
     /** Returns the part that writes the flight recorder's buffered records to its file. */
     public Part flightRecorder() {
-        return flightRecorder;
+        return driver.recorder();
     }
 
     /**
@@ -724,14 +693,6 @@ public final class Member<R> {
     /** See {@link Node#status}. */
     public Status status() {
         return driver.published().status();
-    }
-
-    /**
-     * Stops waking the driver for batches that it does not wait for. {@link #status} may then show
-     * an applied index that is one tick old, and {@link #currentStatus} corrects that.
-     */
-    void stopRoutineWakes() {
-        inbox.stopRoutineWakes();
     }
 
     /** Like {@link #status}, with the applier's own index. */
@@ -751,27 +712,6 @@ public final class Member<R> {
                         status.durableIndex(),
                         status.commitIndex(),
                         applied);
-    }
-
-    /** See {@link FlightRecorder#paced}. */
-    Part pacedFlightRecorder(Runnable wake) {
-        return flightRecorder.paced(wake);
-    }
-
-    void setStallListener(ApplyMonitor.Listener listener) {
-        driver.applyMonitor().setListener(listener);
-    }
-
-    boolean isFlightRecorderDisabled() {
-        return flightRecorder.isDisabled();
-    }
-
-    long flightRecorderPendingBytes() {
-        return flightRecorder.pendingBytes();
-    }
-
-    Bytes encodeState() {
-        return driver.protocol().core().encode(FlightRecorderFormat.COMPARED_ENTRIES);
     }
 
     /**
@@ -866,7 +806,7 @@ public final class Member<R> {
         catchUp.writeHint();
         driver.stopAndFailRequests();
         snapshotWorker.close();
-        flightRecorder.turn();
+        driver.recorder().turn();
         try {
             journal.close();
         } catch (IOException failure) {

@@ -20,15 +20,17 @@ final class MethodAlias {
 
     private MethodAlias() {}
 
-    /** Whether the calling thread is inside {@link #delegate} for this very machine. */
+    /**
+     * Calls the method's other name on behalf of a default method of {@code machine}, or {@code
+     * fallback} if the call came from there.
+     */
     @SuppressWarnings("ReferenceEquality")
-    boolean isDelegating(StateMachine<?> machine) {
-        return delegating.get() == machine;
-    }
-
-    /** Calls the method's other name on behalf of a default method of {@code machine}. */
-    <T extends @Nullable Object> T delegate(StateMachine<?> machine, Supplier<T> otherName) {
+    <T extends @Nullable Object> T delegate(
+            StateMachine<?> machine, Supplier<T> otherName, Supplier<T> fallback) {
         StateMachine<?> outer = delegating.get();
+        if (outer == machine) {
+            return fallback.get();
+        }
         delegating.set(machine);
         try {
             return otherName.get();

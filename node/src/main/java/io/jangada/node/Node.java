@@ -4,6 +4,7 @@ import io.jangada.node.internal.log.ApplyStallLogger;
 import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
+import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.PartRunner;
@@ -48,6 +49,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -104,20 +106,75 @@ public final class Node<R> implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean closeTimedOut;
 
+    /** Starts the threads, but not the transport. */
     private Node(
             Config config,
-            Member<R> member,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
             Transport transport,
-            PartScheduler scheduler,
-            PartRunner threads,
-            RequestWatchdog watchdog,
-            AsyncLogger log) {
+            Clock clock,
+            Stop stop,
+            Function<ServerId, String> names,
+            VersionSupport versions) {
         this.config = config;
-        this.member = member;
         this.transport = transport;
-        this.threads = threads;
-        this.log = log;
-        this.watchdog = watchdog;
+        WakeSignal logSignal = new WakeSignal();
+        this.log = new AsyncLogger(LOG::log, logSignal);
+        RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
+        WakeSignal driver = new WakeSignal();
+        WakeSignal apply = new WakeSignal();
+        WakeSignal snapshot = new WakeSignal();
+        EnumMap<Lane, WakeSignal> disk = new EnumMap<>(Lane.class);
+        for (Lane lane : Lane.values()) {
+            disk.put(lane, new WakeSignal());
+        }
+        Consumer<Lane> wakeDisk = lane -> Objects.requireNonNull(disk.get(lane)).run();
+        this.member =
+                Member.assemble(
+                        config,
+                        storage,
+                        machine,
+                        transport,
+                        clock,
+                        Chance.system(),
+                        stop,
+                        new Member.Wakes(driver, apply, snapshot, wakeDisk),
+                        new Member.Instruments(Probes.NONE, events),
+                        versions);
+        PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
+        this.threads = scheduler.newRunner("jangada-" + config.self(), member::fail);
+        disk.forEach((lane, signal) ->
+                threads.start(
+                        lane.name().toLowerCase(Locale.ROOT),
+                        member.disk(lane),
+                        signal,
+                        idleNanos(lane)));
+        if (config.blackBoxBytes() > 0) {
+            WakeSignal box = new WakeSignal();
+            threads.start("box", member.driver.recorder().paced(box), box, RECORDER_IDLE_NANOS);
+        }
+        WakeSignal catchUp = new WakeSignal();
+        threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
+        threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
+        threads.start("apply", member.applier(), apply, IDLE_NANOS);
+        var stalls =
+                new ApplyStallLogger(
+                        config.self(), new MemberNames(names), threads.stackOf("apply"), log);
+        member.driver.applyMonitor().setListener(stalls);
+        threads.start("snapshot", member.snapshotWorker(), snapshot, IDLE_NANOS);
+        // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
+        // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
+        // batch.
+        WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
+        this.watchdog =
+                new RequestWatchdog(
+                        clock,
+                        config.requestTimeout(),
+                        member.context.proposals(),
+                        member.context.reads(),
+                        member.driver.requestQueues());
+        threads.start(
+                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
         this.watchdogThread = scheduler.newRunner("jangada-" + config.self(), member::fail);
         watchdogThread.start("watchdog", watchdog, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
     }
@@ -262,58 +319,10 @@ public final class Node<R> implements AutoCloseable {
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
-        WakeSignal logSignal = new WakeSignal();
-        AsyncLogger log = new AsyncLogger(LOG::log, logSignal);
-        RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
-        WakeSignal driver = new WakeSignal();
-        WakeSignal apply = new WakeSignal();
-        WakeSignal snapshot = new WakeSignal();
-        EnumMap<Lane, WakeSignal> disk = new EnumMap<>(Lane.class);
-        for (Lane lane : Lane.values()) {
-            disk.put(lane, new WakeSignal());
-        }
-        Member<R> member =
-                Member.assemble(
-                        config,
-                        storage,
-                        machine,
-                        transport,
-                        clock,
-                        Chance.system(),
-                        stop,
-                        new Member.Wakes(driver, apply, snapshot, lane -> raise(disk, lane)),
-                        new Member.Instruments(Probes.NONE, events),
-                        versions);
-        PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
-        PartRunner threads = scheduler.newRunner("jangada-" + config.self(), member::fail);
-        disk.forEach((lane, signal) ->
-                threads.start(
-                        lane.name().toLowerCase(Locale.ROOT),
-                        member.disk(lane),
-                        signal,
-                        idleNanos(lane)));
-        if (config.blackBoxBytes() > 0) {
-            WakeSignal box = new WakeSignal();
-            threads.start("box", member.pacedFlightRecorder(box), box, RECORDER_IDLE_NANOS);
-        }
-        WakeSignal catchUp = new WakeSignal();
-        threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
-        threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
-        threads.start("apply", member.applier(), apply, IDLE_NANOS);
-        member.setStallListener(
-                new ApplyStallLogger(
-                        config.self(), new MemberNames(names), threads.stackOf("apply"), log));
-        threads.start("snapshot", member.snapshotWorker(), snapshot, IDLE_NANOS);
-        // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
-        // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
-        // batch.
-        WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
-        RequestWatchdog watchdog = member.newWatchdog();
-        threads.start(
-                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
-        Node<R> node = new Node<>(config, member, transport, scheduler, threads, watchdog, log);
+        Node<R> node =
+                new Node<>(config, storage, machine, transport, clock, stop, names, versions);
         try {
-            transport.start(member.receiver());
+            transport.start(node.member.receiver());
         } catch (RuntimeException failure) {
             node.close();
             throw failure;
@@ -326,13 +335,6 @@ public final class Node<R> implements AutoCloseable {
             case APPEND, PREPARE -> IDLE_NANOS;
             case VOTE, FETCH -> UNTIMED_IDLE_NANOS;
         };
-    }
-
-    private static void raise(EnumMap<Lane, WakeSignal> disk, Lane lane) {
-        WakeSignal signal = disk.get(lane);
-        if (signal != null) {
-            signal.run();
-        }
     }
 
     /**
@@ -606,7 +608,8 @@ public final class Node<R> implements AutoCloseable {
      * and counts that like the failure of a snapshot of its own.
      */
     public void reportSnapshotFailure(long index, Throwable cause) {
-        member.reportSnapshotFailure(index, cause);
+        Objects.requireNonNull(cause, "cause");
+        member.context.snapshotWorker().guard().report(Step.BACKUP, index, cause);
     }
 
     /**
@@ -739,8 +742,8 @@ public final class Node<R> implements AutoCloseable {
     public void stop(Duration closeTimeout) {
         switch (HandOver.attempt(this, config.core().electionTimeoutMin())) {
             case NOT_NEEDED, TRANSFERRED -> {}
-            case FAILED -> log(HAND_OVER_FAILURE.formatted("failed"));
-            case TIMED_OUT -> log(HAND_OVER_FAILURE.formatted("timed out"));
+            case FAILED -> LOG.log(Level.INFO, HAND_OVER_FAILURE.formatted("failed"));
+            case TIMED_OUT -> LOG.log(Level.INFO, HAND_OVER_FAILURE.formatted("timed out"));
             case INTERRUPTED -> Thread.currentThread().interrupt();
         }
         close(closeTimeout);
@@ -749,11 +752,14 @@ public final class Node<R> implements AutoCloseable {
     /** Spares the next start a replay. The log has everything, so a failure loses nothing. */
     private void flushMachine() {
         try {
-            BooleanSupplier flushed = member.flushMachine();
+            // A member that has failed does not flush.
+            BooleanSupplier flushed =
+                    member.isStopped() ? null : member.context.applier().flushMachine();
             long deadline = System.nanoTime() + CLOSE_FLUSH_NANOS;
             while (flushed != null && !flushed.getAsBoolean()) {
                 if (System.nanoTime() - deadline >= 0) {
-                    log(
+                    LOG.log(
+                            Level.INFO,
                             "the state machine did not flush within 10 s; the next start applies"
                                     + " the rest again");
                     return;
@@ -768,10 +774,6 @@ public final class Node<R> implements AutoCloseable {
                     "flushing the state machine failed; the next start applies the rest again",
                     failure);
         }
-    }
-
-    private static void log(String what) {
-        LOG.log(Level.INFO, what);
     }
 
     /**

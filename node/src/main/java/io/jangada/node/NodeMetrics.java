@@ -3,12 +3,7 @@ package io.jangada.node;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.Driver;
-import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.queue.PendingProposals;
-import io.jangada.node.internal.queue.PendingReads;
-import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.storage.Journal;
 
 import java.util.Optional;
 
@@ -18,23 +13,15 @@ import java.util.Optional;
  */
 public final class NodeMetrics {
     private final Driver<?> driver;
-    private final PendingProposals<?> proposals;
-    private final PendingReads reads;
+    private final MemberContext<?> parts;
     private final QueryRunner queries;
     private final DriverInbox inbox;
-    private final Journal journal;
-    private final SnapshotWorker snapshotWorker;
-    private final LatencyReporter latencies;
 
     NodeMetrics(Driver<?> driver, MemberContext<?> parts, QueryRunner queries) {
         this.driver = driver;
-        this.proposals = parts.proposals();
-        this.reads = parts.reads();
+        this.parts = parts;
         this.queries = queries;
         this.inbox = parts.inbox();
-        this.journal = parts.journal();
-        this.snapshotWorker = parts.snapshotWorker();
-        this.latencies = driver.published().latencies();
     }
 
     /** Returns false once the member is closed or has failed. */
@@ -44,12 +31,12 @@ public final class NodeMetrics {
 
     /** Returns the size of the commands that {@link Stats#proposalsPending} counts. */
     public long pendingProposalBytes() {
-        return proposals.bytes();
+        return parts.proposals().bytes();
     }
 
     /** Returns the number of linearizable reads that wait for the leader or the apply thread. */
     public int pendingReads() {
-        return reads.pending();
+        return parts.reads().pending();
     }
 
     /** Returns the number of queries that wait for the apply thread or are running. */
@@ -64,12 +51,12 @@ public final class NodeMetrics {
 
     /** Returns the bytes that wait to become durable in the write-ahead log. */
     public long walQueuedBytes() {
-        return journal.queuedBytes();
+        return parts.journal().queuedBytes();
     }
 
     /** Returns the payload bytes in the log's cache and in the received frames that wait. */
     public long bufferedBytes() {
-        return journal.recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
+        return parts.journal().recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
     }
 
     /** Returns the number of snapshots that the member has written since it started. */
@@ -79,17 +66,17 @@ public final class NodeMetrics {
 
     /** Returns how often taking, reading or closing a snapshot has thrown since the start. */
     public long snapshotFailures() {
-        return snapshotWorker.guard().failures();
+        return parts.snapshotWorker().guard().failures();
     }
 
     /** Returns what the state machine threw at the last of the {@link #snapshotFailures}. */
     public Optional<Throwable> lastSnapshotFailure() {
-        return Optional.ofNullable(snapshotWorker.guard().lastFailure());
+        return Optional.ofNullable(parts.snapshotWorker().guard().lastFailure());
     }
 
     /** Returns the size of the newest snapshot on disk, or 0 if there is none. */
     public long snapshotBytes() {
-        return snapshotWorker.newestBytes();
+        return parts.snapshotWorker().newestBytes();
     }
 
     /** Returns the number of log entries that are damaged and not repaired yet. */
@@ -119,12 +106,12 @@ public final class NodeMetrics {
 
     /** Returns the bytes of the log that scrubbing has read since the member started. */
     public long scrubbedBytes() {
-        return journal.scrubbedBytes();
+        return parts.journal().scrubbedBytes();
     }
 
     /** Returns the number of complete passes of scrubbing over the log. */
     public long scrubPasses() {
-        return journal.scrubPasses();
+        return parts.journal().scrubPasses();
     }
 
     /**
@@ -134,11 +121,11 @@ public final class NodeMetrics {
      * @throws IllegalStateException if the member already has 16 latency listeners
      */
     public void addLatencyListener(LatencyListener listener) {
-        latencies.add(listener);
+        driver.published().latencies().add(listener);
     }
 
     /** Removes a listener. A call that has already begun may still arrive. */
     public void removeLatencyListener(LatencyListener listener) {
-        latencies.remove(listener);
+        driver.published().latencies().remove(listener);
     }
 }

@@ -1,10 +1,8 @@
 package io.jangada.node;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.apply.DeduplicationTable;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
-import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Journal;
@@ -86,11 +84,7 @@ public final class Seed {
         }
         boolean singleMember = members.all().size() == 1;
         try (Image snapshot =
-                SnapshotEnvelope.wrap(
-                        new SnapshotTrigger(SnapshotPolicy.DEFAULT),
-                        new DeduplicationTable(),
-                        NodeState.startingAt(clusterVersion, members),
-                        state)) {
+                SnapshotEnvelope.wrap(NodeState.startingAt(clusterVersion, members), state)) {
             switch (Recovery.open(disk, identity, singleMember, Limits.DEFAULT)) {
                 case Opening.Refused(String reason) -> throw new IOException(reason);
                 case Opening.Recovered recovered -> {

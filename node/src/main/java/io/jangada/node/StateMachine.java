@@ -140,9 +140,7 @@ public interface StateMachine<R> {
      *     in which case the log is never compacted
      */
     default @Nullable Image snapshot() {
-        return MethodAlias.SNAPSHOT.isDelegating(this)
-                ? null
-                : MethodAlias.SNAPSHOT.delegate(this, this::image);
+        return MethodAlias.SNAPSHOT.<@Nullable Image>delegate(this, this::image, () -> null);
     }
 
     /**
@@ -152,9 +150,7 @@ public interface StateMachine<R> {
      * and it should depend only on the replicated state.
      */
     default long snapshotBytes() {
-        return MethodAlias.SNAPSHOT_BYTES.isDelegating(this)
-                ? 0
-                : MethodAlias.SNAPSHOT_BYTES.delegate(this, this::imageBytes);
+        return MethodAlias.SNAPSHOT_BYTES.delegate(this, this::imageBytes, () -> 0L);
     }
 
     /**
@@ -166,10 +162,7 @@ public interface StateMachine<R> {
      * @throws UnsupportedOperationException by default
      */
     default Loader restorer() {
-        if (MethodAlias.RESTORER.isDelegating(this)) {
-            throw cannotRestore();
-        }
-        return MethodAlias.RESTORER.delegate(this, this::loader);
+        return MethodAlias.RESTORER.delegate(this, this::loader, this::refuseRestore);
     }
 
     /**
@@ -177,9 +170,7 @@ public interface StateMachine<R> {
      */
     @Deprecated
     default @Nullable Image image() {
-        return MethodAlias.SNAPSHOT.isDelegating(this)
-                ? null
-                : MethodAlias.SNAPSHOT.delegate(this, this::snapshot);
+        return MethodAlias.SNAPSHOT.<@Nullable Image>delegate(this, this::snapshot, () -> null);
     }
 
     /**
@@ -187,9 +178,7 @@ public interface StateMachine<R> {
      */
     @Deprecated
     default long imageBytes() {
-        return MethodAlias.SNAPSHOT_BYTES.isDelegating(this)
-                ? 0
-                : MethodAlias.SNAPSHOT_BYTES.delegate(this, this::snapshotBytes);
+        return MethodAlias.SNAPSHOT_BYTES.delegate(this, this::snapshotBytes, () -> 0L);
     }
 
     /**
@@ -197,14 +186,11 @@ public interface StateMachine<R> {
      */
     @Deprecated
     default Loader loader() {
-        if (MethodAlias.RESTORER.isDelegating(this)) {
-            throw cannotRestore();
-        }
-        return MethodAlias.RESTORER.delegate(this, this::restorer);
+        return MethodAlias.RESTORER.delegate(this, this::restorer, this::refuseRestore);
     }
 
-    private UnsupportedOperationException cannotRestore() {
-        return new UnsupportedOperationException(
+    private Loader refuseRestore() {
+        throw new UnsupportedOperationException(
                 getClass().getName()
                         + " cannot restore a snapshot; implement StateMachine.restorer()");
     }

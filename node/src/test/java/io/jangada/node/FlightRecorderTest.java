@@ -91,7 +91,13 @@ class FlightRecorderTest {
 
         assertThat(recording.damages()).isEmpty();
         assertThat(listener.differences).isEmpty();
-        assertThat(end.state()).isEqualTo(one.member.encodeState());
+        assertThat(end.state())
+                .isEqualTo(
+                        one.member
+                                .driver
+                                .protocol()
+                                .core()
+                                .encode(FlightRecorderFormat.COMPARED_ENTRIES));
         assertThat(end.status()).isEqualTo(one.member.status());
         return listener;
     }
@@ -162,7 +168,12 @@ class FlightRecorderTest {
     void keepsLastHalfAcrossRestart() throws IOException {
         propose(20);
         VirtualMember before = world.get(1);
-        Bytes last = before.member.encodeState();
+        Bytes last =
+                before.member
+                        .driver
+                        .protocol()
+                        .core()
+                        .encode(FlightRecorderFormat.COMPARED_ENTRIES);
         VirtualMember again = world.restart(before);
         world.run(200 * VirtualCluster.MILLISECOND);
 
@@ -241,7 +252,7 @@ class FlightRecorderTest {
         one.disk.recorderFailing = true;
         propose(20);
 
-        assertThat(one.member.isFlightRecorderDisabled()).isTrue();
+        assertThat(one.member.driver.recorder().isDisabled()).isTrue();
         assertThat(one.member.isStopped()).isFalse();
         assertThat(one.fatal).isEmpty();
         assertThat(one.member.status().role()).isEqualTo(Standing.LEADER);
@@ -254,7 +265,7 @@ class FlightRecorderTest {
         for (int i = 0; i < 40; i++) {
             propose(100);
         }
-        assertThat(one.member.flightRecorderPendingBytes())
+        assertThat(one.member.driver.recorder().pendingBytes())
                 .isBetween(1L, (long) VirtualCluster.RECORDER_BYTES);
         one.recorderStalled = false;
         propose(20);

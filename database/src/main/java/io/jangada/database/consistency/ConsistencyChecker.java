@@ -424,10 +424,7 @@ public final class ConsistencyChecker implements AutoCloseable {
     /** Releases the snapshots that the checker holds. Called by the thread that calls turn. */
     @Override
     public void close() {
-        if (hashing != null) {
-            hashing.hasher.close();
-            hashing = null;
-        }
         inbox.close();
+        endHashing();
     }
 }

@@ -10,7 +10,6 @@ import io.jangada.kv.auth.Permission;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -67,8 +66,8 @@ public final class AuthCodec {
         return NAMES.get(command.at(1) - ENABLE);
     }
 
-    private static void writeText(String writeText, FieldEncoder to) {
-        to.key(Key.of(writeText));
+    private static void writeText(String text, FieldEncoder to) {
+        to.key(Key.of(text));
     }
 
     private static String readText(FieldDecoder from) {
@@ -147,18 +146,13 @@ public final class AuthCodec {
         }
     }
 
-    private static void writePermission(Permission writePermission, FieldEncoder to) {
-        to.span(writePermission.span());
-        to.oneByte(TYPES.indexOf(writePermission.type()));
+    private static void writePermission(Permission permission, FieldEncoder to) {
+        to.span(permission.span());
+        to.oneByte(TYPES.indexOf(permission.type()));
     }
 
     private static Permission readPermission(FieldDecoder from) {
-        var span = from.span();
-        int type = from.oneByte();
-        if (type >= TYPES.size()) {
-            throw from.malformed("unknown permission type " + type);
-        }
-        return new Permission(span, TYPES.get(type));
+        return new Permission(from.span(), from.oneOf(TYPES, "permission type"));
     }
 
     public static AuthCommand decode(Bytes bytes) {
@@ -187,21 +181,19 @@ public final class AuthCodec {
         return command;
     }
 
-    public static void writeState(State writeState, FieldEncoder to) {
-        to.oneByte(writeState.enabled() ? 1 : 0);
-        to.unsigned(writeState.revision());
-        to.unsigned(writeState.users().size());
-        writeState
-                .users()
+    public static void writeState(State state, FieldEncoder to) {
+        to.oneByte(state.enabled() ? 1 : 0);
+        to.unsigned(state.revision());
+        to.unsigned(state.users().size());
+        state.users()
                 .forEach((name, user) -> {
                     writeText(name, to);
                     writeText(user.hash(), to);
                     to.unsigned(user.roles().size());
                     user.roles().forEach(role -> writeText(role, to));
                 });
-        to.unsigned(writeState.permissions().size());
-        writeState
-                .permissions()
+        to.unsigned(state.permissions().size());
+        state.permissions()
                 .forEach((role, permissions) -> {
                     writeText(role, to);
                     to.unsigned(permissions.size());
@@ -210,7 +202,7 @@ public final class AuthCodec {
     }
 
     public static State readState(FieldDecoder from) {
-        boolean enabled = from.flags(1) != 0;
+        boolean enabled = from.flag();
         long revision = from.unsigned();
         TreeMap<String, User> users = new TreeMap<>();
         for (int left = from.count(); left > 0; left--) {
@@ -220,11 +212,7 @@ public final class AuthCodec {
         TreeMap<String, List<Permission>> permissions = new TreeMap<>();
         for (int left = from.count(); left > 0; left--) {
             String role = readSortedName(from, permissions);
-            List<Permission> granted = new ArrayList<>();
-            for (int more = from.count(); more > 0; more--) {
-                granted.add(readPermission(from));
-            }
-            permissions.put(role, List.copyOf(granted));
+            permissions.put(role, from.list(() -> readPermission(from)));
         }
         State state = new State(enabled, revision, users, permissions);
         if (state.equals(State.INITIAL)) {

@@ -5,7 +5,10 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Value;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads the varints and byte strings of a command or snapshot record. It accepts only what {@link
@@ -40,6 +43,28 @@ public final class FieldDecoder {
             throw malformed("unknown bits in flags " + flags);
         }
         return flags;
+    }
+
+    public boolean flag() {
+        return flags(1) != 0;
+    }
+
+    /** Reads a byte that is a position in {@code choices}. */
+    public <T> T oneOf(List<T> choices, String name) {
+        int code = oneByte();
+        if (code >= choices.size()) {
+            throw malformed("unknown " + name + " " + code);
+        }
+        return choices.get(code);
+    }
+
+    /** Reads a count, and then that many items. */
+    public <T> List<T> list(Supplier<T> item) {
+        List<T> items = new ArrayList<>();
+        for (int left = count(); left > 0; left--) {
+            items.add(item.get());
+        }
+        return List.copyOf(items);
     }
 
     public long unsigned() {

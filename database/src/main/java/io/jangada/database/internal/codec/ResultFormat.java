@@ -6,7 +6,6 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Rules;
 import io.jangada.raft.Bytes;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** The canonical encoding of a {@link Result}. It is part of a snapshot's session table. */
@@ -100,28 +99,20 @@ public final class ResultFormat {
                         bytes.buffer(),
                         what -> new IllegalArgumentException("malformed result: " + what));
         int type = from.oneByte();
-        Result result = type == REFUSAL ? readRefusal(from) : readAnswer(type, 1, from);
+        Result result =
+                type == REFUSAL ? from.oneOf(REFUSALS, "refusal") : readAnswer(type, 1, from);
         from.requireEnd();
         return result;
-    }
-
-    private static Refusal readRefusal(FieldDecoder from) {
-        int code = from.oneByte();
-        if (code >= REFUSALS.size()) {
-            throw from.malformed("unknown refusal " + code);
-        }
-        return REFUSALS.get(code);
     }
 
     private static Result.Answer readAnswer(int type, int depth, FieldDecoder from) {
         long revision = from.signed();
         return switch (type) {
-            case PUT -> new Result.PutResult(revision, readFlag(from) ? readPair(from) : null);
+            case PUT -> new Result.PutResult(revision, from.flag() ? readPair(from) : null);
             case DELETE -> new Result.DeleteResult(revision, from.signed(), readPairs(from));
             case RANGE ->
-                    new Result.RangeResult(
-                            revision, readPairs(from), readFlag(from), from.signed());
-            case TXN -> new Result.TxnResult(revision, readFlag(from), readAnswers(depth, from));
+                    new Result.RangeResult(revision, readPairs(from), from.flag(), from.signed());
+            case TXN -> new Result.TxnResult(revision, from.flag(), readAnswers(depth, from));
             case COMPACT -> new Result.CompactResult(revision);
             case DONE -> new Result.Done(revision);
             default -> throw from.malformed("unknown result type " + type);
@@ -132,23 +123,11 @@ public final class ResultFormat {
         if (depth > Rules.DEPTH_MAX) {
             throw from.malformed("transactions nest deeper than " + Rules.DEPTH_MAX);
         }
-        List<Result.Answer> answers = new ArrayList<>();
-        for (int left = from.count(); left > 0; left--) {
-            answers.add(readAnswer(from.oneByte(), depth + 1, from));
-        }
-        return List.copyOf(answers);
-    }
-
-    private static boolean readFlag(FieldDecoder from) {
-        return from.flags(1) != 0;
+        return from.list(() -> readAnswer(from.oneByte(), depth + 1, from));
     }
 
     private static List<KeyValue> readPairs(FieldDecoder from) {
-        List<KeyValue> pairs = new ArrayList<>();
-        for (int left = from.count(); left > 0; left--) {
-            pairs.add(readPair(from));
-        }
-        return List.copyOf(pairs);
+        return from.list(() -> readPair(from));
     }
 
     private static KeyValue readPair(FieldDecoder from) {

@@ -197,9 +197,8 @@ public final class DatabaseEngine {
     }
 
     /** Commits the store, atomically with the position and the records that have changed. */
-    @SuppressWarnings("ReferenceEquality")
-    public // a state is replaced, never changed
-    void commit(Position reached, AuthStore.State auth) {
+    @SuppressWarnings("ReferenceEquality") // a state is replaced, never changed
+    public void commit(Position reached, AuthStore.State auth) {
         writeResults();
         if (auth != storedAuth) {
             FieldEncoder to = new FieldEncoder();

@@ -1,18 +1,14 @@
 package io.jangada.database.internal.legacy;
 
 import io.jangada.database.ConversionListener;
-import io.jangada.database.Database;
+import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.StoreCopy;
 import io.jangada.kv.Store;
-import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Decides when a {@link StoreCopy} starts, how fast it goes, and when it is given up for lack of
@@ -37,15 +33,7 @@ public final class StoreConverter {
 
     private static final int RETRY_CALLS_MAX = 1 << 12;
 
-    private final Database database;
-
-    /** Names the copy that receives the commands of the database from now on. */
-    private final Consumer<@Nullable StoreCopy> forwardCommands;
-
-    private final EngineDirectory directory;
-    private final long cacheBytes;
-    private final LongSupplier usableBytes;
-    private final int stepBytes;
+    private final CopyContext context;
     private final ConversionListener listener;
 
     private @Nullable StoreCopy conversion;
@@ -54,20 +42,8 @@ public final class StoreConverter {
     private int retryCalls = RETRY_CALLS_MIN;
     private int callsUntilRetry;
 
-    public StoreConverter(
-            Database database,
-            Consumer<@Nullable StoreCopy> forwardCommands,
-            EngineDirectory directory,
-            long cacheBytes,
-            LongSupplier usableBytes,
-            int stepBytes,
-            ConversionListener listener) {
-        this.database = database;
-        this.forwardCommands = forwardCommands;
-        this.directory = directory;
-        this.cacheBytes = cacheBytes;
-        this.usableBytes = usableBytes;
-        this.stepBytes = stepBytes;
+    public StoreConverter(CopyContext context, ConversionListener listener) {
+        this.context = context;
         this.listener = listener;
     }
 
@@ -78,53 +54,55 @@ public final class StoreConverter {
         }
         required = true;
         StoreCopy started = tryStart();
-        boolean small = database.store().bytes() <= (long) STEPS_AT_ONCE * stepBytes;
+        boolean small = context.store().bytes() <= (long) STEPS_AT_ONCE * context.stepBytes();
         return started != null && small && started.step(Long.MAX_VALUE) ? finish(started) : null;
     }
 
     private @Nullable StoreCopy tryStart() {
-        Store store = database.store();
-        if (usableBytes.getAsLong() < neededBytes()) {
+        Store store = context.store();
+        if (!context.hasRoomFor(neededBytes())) {
             postpone();
             return null;
         }
         try {
-            StorageEngine engine = directory.create();
-            conversion = new StoreCopy(store.snapshot(), engine, cacheBytes);
+            StorageEngine engine = context.directory().create();
+            conversion = new StoreCopy(store.snapshot(), engine, context.cacheBytes());
         } catch (EngineException failure) {
-            if (usableBytes.getAsLong() >= reserveBytes()) {
+            if (context.hasRoomFor(reserveBytes())) {
                 throw failure;
             }
             postpone();
             return null;
         }
         postponed = false;
-        forwardCommands.accept(conversion);
+        context.forwardCommands().accept(conversion);
         listener.started(store.bytes());
         return conversion;
     }
 
     private long reserveBytes() {
-        return Math.clamp(database.store().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
+        return Math.clamp(context.store().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
     }
 
     private long neededBytes() {
-        return database.store().bytes() + 2 * reserveBytes();
+        return context.store().bytes() + 2 * reserveBytes();
     }
 
     private void postpone() {
         callsUntilRetry = retryCalls;
         if (!postponed) {
             postponed = true;
-            listener.postponed(neededBytes(), usableBytes.getAsLong());
+            listener.postponed(neededBytes(), context.usableBytes().getAsLong());
         }
     }
 
     /** Does the work that the commands so far have asked for. Call it after each command. */
     public void keepPace() {
         StoreCopy running = conversion;
-        while (running != null && running.debtBytes() >= stepBytes && requireSpace(running)) {
-            running.step(stepBytes);
+        while (running != null
+                && running.debtBytes() >= context.stepBytes()
+                && requireSpace(running)) {
+            running.step(context.stepBytes());
         }
     }
 
@@ -138,7 +116,7 @@ public final class StoreConverter {
             }
             return null;
         }
-        return requireSpace(running) && running.step(stepBytes) && running.pollFlush()
+        return requireSpace(running) && running.step(context.stepBytes()) && running.pollFlush()
                 ? finish(running)
                 : null;
     }
@@ -153,7 +131,7 @@ public final class StoreConverter {
      * also gives its space back to the log.
      */
     private boolean requireSpace(StoreCopy running) {
-        if (!running.engine().isDiskFull() && usableBytes.getAsLong() >= reserveBytes()) {
+        if (!running.engine().isDiskFull() && context.hasRoomFor(reserveBytes())) {
             return true;
         }
         abandon();
@@ -163,8 +141,8 @@ public final class StoreConverter {
     }
 
     private DatabaseEngine finish(StoreCopy done) {
-        DatabaseEngine converted = done.finish(database.store());
-        forwardCommands.accept(null);
+        DatabaseEngine converted = done.finish(context.store());
+        context.forwardCommands().accept(null);
         conversion = null;
         required = false;
         return converted;
@@ -172,7 +150,7 @@ public final class StoreConverter {
 
     private void abandon() {
         if (conversion != null) {
-            forwardCommands.accept(null);
+            context.forwardCommands().accept(null);
             conversion.close();
             conversion = null;
         }

@@ -1,20 +1,15 @@
 package io.jangada.database.internal.salvage;
 
-import io.jangada.database.Database;
+import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
-import io.jangada.database.internal.engine.StoreCopy;
 import io.jangada.database.internal.salvage.SalvageAttempt.Source;
 import io.jangada.kv.Store;
-import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Decides when to derive a damaged store again from its own intact records. That works if the
@@ -41,15 +36,7 @@ public final class StoreSalvager implements Patcher {
         POSTPONED
     }
 
-    private final Database database;
-
-    /** Names the copy that receives the commands of the database from now on. */
-    private final Consumer<@Nullable StoreCopy> forwardCommands;
-
-    private final EngineDirectory directory;
-    private final long cacheBytes;
-    private final LongSupplier usableBytes;
-    private final int stepBytes;
+    private final CopyContext context;
 
     private @Nullable SalvageAttempt attempt;
 
@@ -64,25 +51,14 @@ public final class StoreSalvager implements Patcher {
     private long lastRevision;
     private int idleCalls;
 
-    public StoreSalvager(
-            Database database,
-            Consumer<@Nullable StoreCopy> forwardCommands,
-            EngineDirectory directory,
-            long cacheBytes,
-            LongSupplier usableBytes,
-            int stepBytes) {
-        this.database = database;
-        this.forwardCommands = forwardCommands;
-        this.directory = directory;
-        this.cacheBytes = cacheBytes;
-        this.usableBytes = usableBytes;
-        this.stepBytes = stepBytes;
+    public StoreSalvager(CopyContext context) {
+        this.context = context;
     }
 
     /** Does one step for a damaged store, and returns its copy after the last. */
     public @Nullable DatabaseEngine maintain() {
         if (valueRepair != null) {
-            if (valueRepair.step(stepBytes)) {
+            if (valueRepair.step(context.stepBytes())) {
                 exhausted &= !valueRepair.hasPatched();
                 Source source = valueRepair.hasPatched() ? Source.KEYS_AND_CHANGES : Source.CHANGES;
                 valueRepair = null;
@@ -102,13 +78,13 @@ public final class StoreSalvager implements Patcher {
         if (attempt == null
                 && setback == Setback.UNREADABLE
                 && running.source == Source.KEYS_AND_CHANGES) {
-            valueRepair = new ValueRepair(database.store());
+            valueRepair = new ValueRepair(context.store());
         }
         return copy;
     }
 
     private boolean checkDue() {
-        Store store = database.store();
+        Store store = context.store();
         idleCalls = store.revision() == lastRevision ? Math.min(IDLE_CALLS, idleCalls + 1) : 0;
         lastRevision = store.revision();
         return setback == Setback.NONE
@@ -134,34 +110,34 @@ public final class StoreSalvager implements Patcher {
     }
 
     private void start(Source source) {
-        Store store = database.store();
+        Store store = context.store();
         if (source == Source.KEYS_AND_CHANGES) {
             attemptedCompactRevision = store.compactRevision();
         }
         idleCalls = 0;
-        if (usableBytes.getAsLong() < store.bytes() + reserveBytes()) {
+        if (!context.hasRoomFor(store.bytes() + reserveBytes())) {
             setback = Setback.POSTPONED;
             return;
         }
-        attempt = new SalvageAttempt(store, source, directory, cacheBytes);
-        forwardCommands.accept(attempt.copy);
+        attempt = new SalvageAttempt(store, source, context.directory(), context.cacheBytes());
+        context.forwardCommands().accept(attempt.copy);
     }
 
     private long reserveBytes() {
-        return Math.clamp(database.store().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
+        return Math.clamp(context.store().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
     }
 
     private @Nullable DatabaseEngine step(SalvageAttempt running, boolean awaitFlush) {
-        if (running.copy.engine().isDiskFull() || usableBytes.getAsLong() < reserveBytes()) {
+        if (running.copy.engine().isDiskFull() || !context.hasRoomFor(reserveBytes())) {
             abandon(Setback.POSTPONED);
             return null;
         }
         try {
-            if (!running.step(stepBytes) || (awaitFlush && !running.copy.pollFlush())) {
+            if (!running.step(context.stepBytes()) || (awaitFlush && !running.copy.pollFlush())) {
                 return null;
             }
-            DatabaseEngine copy = running.finish(database.store());
-            forwardCommands.accept(null);
+            DatabaseEngine copy = running.finish(context.store());
+            context.forwardCommands().accept(null);
             attempt = null;
             setback = Setback.NONE;
             return copy;
@@ -179,7 +155,7 @@ public final class StoreSalvager implements Patcher {
     /** Call this after each command. The damaged store still serves, so commands are not slowed. */
     public void limitQueue() {
         if (attempt != null
-                && attempt.copy.queuedBytes() > Math.max(QUEUED_BYTES_MIN, cacheBytes)) {
+                && attempt.copy.queuedBytes() > Math.max(QUEUED_BYTES_MIN, context.cacheBytes())) {
             abandon(Setback.POSTPONED);
         }
     }
@@ -187,7 +163,7 @@ public final class StoreSalvager implements Patcher {
     private void abandon(Setback why) {
         setback = why;
         if (attempt != null) {
-            forwardCommands.accept(null);
+            context.forwardCommands().accept(null);
             attempt.close();
             attempt = null;
         }
@@ -218,12 +194,12 @@ public final class StoreSalvager implements Patcher {
 
     @Override
     public @Nullable Bytes read(Bytes request) {
-        return ValuePatches.read(database.store(), request);
+        return ValuePatches.read(context.store(), request);
     }
 
     @Override
     public void apply(Bytes patch) {
-        StorageEngine engine = database.store().engine();
+        StorageEngine engine = context.store().engine();
         // On a full disk the write would wait, and linearizable reads with it.
         if (valueRepair != null && engine != null && !engine.isDiskFull()) {
             valueRepair.apply(patch);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -118,10 +119,6 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     }
 
     private Assembly requireAssembly() {
-        Assembly started = assembly;
-        if (started == null) {
-            throw new IllegalStateException("a snapshot record came before the header");
-        }
-        return started;
+        return Objects.requireNonNull(assembly, "a snapshot record came before the header");
     }
 }

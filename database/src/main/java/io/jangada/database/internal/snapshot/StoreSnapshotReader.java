@@ -29,11 +29,11 @@ public final class StoreSnapshotReader {
     public interface Sink {
         void eventOrder(EventOrder order);
 
-        void auth(AuthStore.State state);
+        default void auth(AuthStore.State state) {}
 
         void header(StoreSnapshotHeader header);
 
-        void lease(Lease lease);
+        default void lease(Lease lease) {}
 
         void version(KeyValue version);
     }
@@ -128,18 +128,18 @@ public final class StoreSnapshotReader {
 
     private static EventOrder readEventOrderRuns(FieldDecoder from) {
         long revision = from.signed();
-        int count = from.count();
-        List<EventOrder.Run> runs = new ArrayList<>();
-        while (runs.size() < count) {
-            int firstRank = Math.clamp(from.unsigned(), -1, Integer.MAX_VALUE);
-            int length = Math.clamp(from.unsigned(), -1, Integer.MAX_VALUE);
-            runs.add(new EventOrder.Run(firstRank, length));
-        }
+        List<EventOrder.Run> runs =
+                from.list(() -> new EventOrder.Run(readInt(from), readInt(from)));
         EventOrder order = new EventOrder(revision, runs);
-        if (order.runs().size() != count || order.size() <= StoreSnapshotWriter.LISTED_RANKS_MAX) {
+        if (order.runs().size() != runs.size()
+                || order.size() <= StoreSnapshotWriter.LISTED_RANKS_MAX) {
             throw from.malformed("the runs of an event order are not in their canonical form");
         }
         return order;
+    }
+
+    private static int readInt(FieldDecoder from) {
+        return Math.clamp(from.unsigned(), -1, Integer.MAX_VALUE);
     }
 
     private void readHeader(FieldDecoder from) {

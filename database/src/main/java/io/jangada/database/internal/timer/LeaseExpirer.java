@@ -344,10 +344,7 @@ public final class LeaseExpirer {
         return switch (outcome) {
             case Outcome.Applied<Result> ignored -> ProposalStatus.APPLIED;
             case Outcome.Refused<Result>(Reason reason) ->
-                    switch (reason) {
-                        case BUSY, BEHIND, NO_LEADER, NO_SPACE, TOO_LARGE -> ProposalStatus.REFUSED;
-                        case TIMED_OUT, STOPPED -> ProposalStatus.UNKNOWN;
-                    };
+                    reason.mayHaveBeenApplied() ? ProposalStatus.UNKNOWN : ProposalStatus.REFUSED;
         };
     }
 

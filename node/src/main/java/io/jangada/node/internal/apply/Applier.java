@@ -75,7 +75,7 @@ public final class Applier<R> implements Part {
     private final StateMachine<R> machine;
     private final MachineAdapter<R> adapter;
     private final SnapshotCapture capture;
-    private final OwnState own;
+    private final NodeState own;
     private final EntryApplier<R> entries;
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
@@ -139,14 +139,13 @@ public final class Applier<R> implements Part {
             ServerId self,
             long boot,
             DriverInbox inbox,
-            SnapshotTrigger snapshotTrigger,
             SnapshotGuard snapshotGuard,
             NodeState state,
             Clock clock,
             long turnNanosMax,
             Runnable wake) {
         this.machine = machine;
-        this.own = new OwnState(state, snapshotTrigger);
+        this.own = state;
         if (machine instanceof DurableMachineAdapter<R> durable) {
             this.adapter = durable;
             this.capture = new Checkpointer(durable, snapshotGuard, inbox, wake, own);
@@ -249,7 +248,10 @@ public final class Applier<R> implements Part {
 
     /** Completes {@code batch} as soon as {@code readIndex} is applied. Driver thread. */
     public void read(long readIndex, PendingReads.ReadBatch batch) {
-        boolean direct = batch.direct && pendingRestores.get() == 0 && !damage.isHalted();
+        boolean direct =
+                batch.kind == PendingReads.Kind.DIRECT
+                        && pendingRestores.get() == 0
+                        && !damage.isHalted();
         long published = lastApplied;
         if (direct && readIndex <= published && !failed && coversStoredState(published)) {
             reads.complete(batch, new ReadOutcome.Ready(published));
@@ -265,7 +267,7 @@ public final class Applier<R> implements Part {
     }
 
     public NodeState state() {
-        return own.node;
+        return own;
     }
 
     public long lastApplied() {
@@ -435,7 +437,7 @@ public final class Applier<R> implements Part {
     private boolean restoreNextChunk(SnapshotChunkQueue chunks, long bytesBefore) {
         setActivity(Activity.LOADING, chunks.index());
         if (restorer == null) {
-            restorer = own.unwrap(adapter.restorer(chunks));
+            restorer = SnapshotEnvelope.unwrap(own, adapter.restorer(chunks));
         }
         Bytes chunk = chunks.poll();
         if (chunk != null) {
@@ -526,7 +528,7 @@ public final class Applier<R> implements Part {
         setActivity(Activity.PUBLISHING, index);
         machine.applied(index);
         lingerNanos = machine.linger();
-        snapshotBytes = machine.snapshotBytes() + own.node.sessions().snapshotBytes();
+        snapshotBytes = machine.snapshotBytes() + own.sessions().snapshotBytes();
         lastApplied = index;
         entries.onPublished();
         reportedBytes += bytes;

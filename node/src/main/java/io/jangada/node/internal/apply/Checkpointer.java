@@ -24,7 +24,7 @@ public final class Checkpointer implements SnapshotCapture {
     private final SnapshotGuard guard;
     private final DriverInbox inbox;
     private final Runnable wake;
-    private final OwnState own;
+    private final NodeState own;
 
     /** Serves a machine that has not moved its state to disk yet. */
     private final FullSnapshotCapture whileInMemory;
@@ -40,7 +40,7 @@ public final class Checkpointer implements SnapshotCapture {
             SnapshotGuard guard,
             DriverInbox inbox,
             Runnable wake,
-            OwnState own) {
+            NodeState own) {
         this.adapter = adapter;
         this.machine = adapter.machine();
         this.guard = guard;
@@ -101,7 +101,7 @@ public final class Checkpointer implements SnapshotCapture {
             return;
         }
         if (image != null) {
-            image = own.wrap(guard.wrap(Step.READ_EXPORT, index, image));
+            image = SnapshotEnvelope.wrap(own, guard.wrap(Step.READ_EXPORT, index, image));
         }
         inbox.report(new DriverInbox.ExportCaptured(index, image));
     }
@@ -114,7 +114,9 @@ public final class Checkpointer implements SnapshotCapture {
     }
 
     private void capture(long index) {
-        pending = new DriverInbox.CheckpointCaptured(index, own.wrap(Image.of(Bytes.EMPTY)));
+        pending =
+                new DriverInbox.CheckpointCaptured(
+                        index, SnapshotEnvelope.wrap(own, Image.of(Bytes.EMPTY)));
         machine.flush();
     }
 

@@ -3,6 +3,7 @@ package io.jangada.node.internal.apply;
 import io.jangada.node.Config;
 import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Check;
@@ -156,20 +157,16 @@ public final class CommitDispatcher<R> {
                         first,
                         last,
                         Math.min(BATCH_BYTES_MAX, config.applyBytesMax()),
-                        (read, found) -> inbox.report(fetchedToApply(before, first, read, found)));
+                        (read, found) ->
+                                inbox.report(new FetchedToApply(before, first, read, found)));
         return fetching;
-    }
-
-    private static DriverInbox.Event fetchedToApply(
-            long restoreCount, long first, Entries read, List<Payload> found) {
-        return new DriverInbox.FetchedToApply(restoreCount, first, read, found);
     }
 
     /**
      * Passes on entries that were read from disk, after checking their terms against the core's
      * log.
      */
-    public void onFetched(DriverInbox.FetchedToApply event) {
+    public void onFetched(FetchedToApply event) {
         if (event.restoreCount() != restoreCount) {
             return;
         }

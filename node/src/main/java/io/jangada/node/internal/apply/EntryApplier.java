@@ -6,6 +6,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
 import io.jangada.node.internal.session.SessionApplier;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.wire.EntryCodec;
@@ -23,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
- * Gives one committed entry its effect on the state machine and on the member's {@link OwnState}.
+ * Gives one committed entry its effect on the state machine and on the member's {@link NodeState}.
  * It holds the results of this member's proposals until their batch is published. Owned by the
  * apply thread.
  */
@@ -38,13 +39,13 @@ public final class EntryApplier<R> {
      * @param deliver answers the caller; false if the caller already has an answer
      */
     private record Completion<R>(
-            PendingProposals.PendingProposal<R> pending,
+            PendingProposal<R> pending,
             @Nullable R result,
-            BooleanSupplier deliver) {}
+            Predicate<PendingProposal<R>> deliver) {}
 
     private final MachineAdapter<R> adapter;
     private final StateMachine<R> machine;
-    private final OwnState own;
+    private final NodeState own;
     private final SessionApplier<R> sessions;
     private final PendingProposals<R> proposals;
     private final ServerId self;
@@ -58,7 +59,7 @@ public final class EntryApplier<R> {
 
     EntryApplier(
             MachineAdapter<R> adapter,
-            OwnState own,
+            NodeState own,
             PendingProposals<R> proposals,
             ServerId self,
             long boot,
@@ -66,7 +67,7 @@ public final class EntryApplier<R> {
         this.adapter = adapter;
         this.machine = adapter.target();
         this.own = own;
-        this.sessions = adapter.newSessionApplier(own.node.sessions());
+        this.sessions = adapter.newSessionApplier(own.sessions());
         this.proposals = proposals;
         this.self = self;
         this.boot = boot;
@@ -124,37 +125,33 @@ public final class EntryApplier<R> {
             return;
         }
         R result = machine.apply(index, command);
-        PendingProposals.PendingProposal<R> pending = proposals.onApplied(id.sequence());
-        if (pending != null) {
-            Outcome<R> outcome = new Outcome.Applied<>(index, result);
-            completions.add(
-                    new Completion<>(pending, result, () -> pending.future.complete(outcome)));
-        } else {
-            release(result);
-        }
+        Outcome<R> outcome = new Outcome.Applied<>(index, result);
+        hold(id, result, pending -> pending.future.complete(outcome));
     }
 
     private void applyInSession(long index, ProposalId id, @Nullable SessionCommand command) {
-        if (command == null || own.node.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
+        if (command == null || own.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
             return; // No member proposes this, and every member drops it alike.
         }
         SessionReply<R> reply = sessions.apply(index, command, id.boot(), isOwn(id));
-        PendingProposals.PendingProposal<R> pending =
-                isOwn(id) ? proposals.onApplied(id.sequence()) : null;
-        R result = firstResult(reply);
+        hold(id, firstResult(reply), pending -> pending.completeSession(reply));
+    }
+
+    /** Keeps a result until the batch ends, or releases it if no caller waits for it. */
+    private void hold(ProposalId id, @Nullable R result, Predicate<PendingProposal<R>> deliver) {
+        PendingProposal<R> pending = isOwn(id) ? proposals.onApplied(id.sequence()) : null;
         if (pending != null) {
-            completions.add(
-                    new Completion<>(pending, result, () -> pending.completeSession(reply)));
+            completions.add(new Completion<>(pending, result, deliver));
         } else {
             release(result);
         }
     }
 
     private void applyNodeCommand(NodeCommand command) {
-        int before = own.node.clusterVersion();
-        own.node.apply(command, own.deduplication());
-        if (own.node.clusterVersion() > before) {
-            machine.clusterVersionRaised(own.node.clusterVersion());
+        int before = own.clusterVersion();
+        own.apply(command);
+        if (own.clusterVersion() > before) {
+            machine.clusterVersionRaised(own.clusterVersion());
         }
     }
 
@@ -162,8 +159,8 @@ public final class EntryApplier<R> {
     void onRestored(Snapshot snapshot) {
         sessions.onRestored();
         own.onConfiguration(snapshot.members());
-        if (own.node.clusterVersion() > ClusterVersion.INITIAL) {
-            machine.clusterVersionRaised(own.node.clusterVersion());
+        if (own.clusterVersion() > ClusterVersion.INITIAL) {
+            machine.clusterVersionRaised(own.clusterVersion());
         }
         adapter.onEntryApplied(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         // The snapshot may contain proposals of this member. They were applied, but their results
@@ -187,7 +184,7 @@ public final class EntryApplier<R> {
             if (failure != null) {
                 completion.pending().future.complete(new Outcome.Refused<>(failure));
             }
-            if (failure != null || !completion.deliver().getAsBoolean()) {
+            if (failure != null || !completion.deliver().test(completion.pending())) {
                 release(completion.result());
             }
         }

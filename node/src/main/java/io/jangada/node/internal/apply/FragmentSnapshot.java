@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * record: its negated length (4 bytes), its log index (8 bytes) and its payload. An envelope starts
  * with a positive length, so a snapshot without fragments is the envelope alone.
  */
-public final class FragmentSnapshot {
+final class FragmentSnapshot {
     private FragmentSnapshot() {}
 
     /** Copies no payload; the thread that reads the result encodes one fragment at a time. */
@@ -42,11 +42,6 @@ public final class FragmentSnapshot {
     /** Returns a restorer that reads the fragments and passes the rest to {@code envelope}. */
     static Loader unwrap(Loader envelope, Consumer<FragmentAssembler> onRestored) {
         return new Restorer(envelope, onRestored);
-    }
-
-    /** Like {@link #unwrap}, but only checks the fragments. */
-    public static Loader skip(Loader envelope) {
-        return unwrap(envelope, ignored -> {});
     }
 
     private static final class Restorer implements Loader {

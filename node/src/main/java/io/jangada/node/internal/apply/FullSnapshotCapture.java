@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Captures the whole state machine together with the member's own state. */
 record FullSnapshotCapture(
-        StateMachine<?> machine, OwnState own, SnapshotGuard guard, DriverInbox inbox)
+        StateMachine<?> machine, NodeState own, SnapshotGuard guard, DriverInbox inbox)
         implements SnapshotCapture {
     @Override
     public void request(long lastApplied) {
@@ -20,7 +20,7 @@ record FullSnapshotCapture(
             return;
         }
         if (image != null) {
-            image = own.wrap(guard.wrap(Step.SAVE, lastApplied, image));
+            image = SnapshotEnvelope.wrap(own, guard.wrap(Step.SAVE, lastApplied, image));
         }
         inbox.report(new DriverInbox.SnapshotCaptured(lastApplied, image));
     }

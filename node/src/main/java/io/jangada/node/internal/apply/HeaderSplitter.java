@@ -4,7 +4,10 @@ import io.jangada.node.Loader;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Separates a length-prefixed header from the rest of a snapshot, wherever the chunk boundaries
@@ -12,17 +15,19 @@ import java.util.function.Consumer;
  */
 public final class HeaderSplitter implements Loader {
     private final Consumer<ByteQueue> headerConsumer;
-    private final Loader body;
+    private final Supplier<Loader> bodyFactory;
     private final ByteQueue header = new ByteQueue();
     private int missingBytes = Integer.BYTES;
     private boolean hasLength;
+    private @Nullable Loader body;
 
     /**
-     * @param headerConsumer called at the end, just before {@code body} ends
+     * @param headerConsumer called at the end, just before the body ends
+     * @param bodyFactory called once, after the header has arrived
      */
-    public HeaderSplitter(Consumer<ByteQueue> headerConsumer, Loader body) {
+    public HeaderSplitter(Consumer<ByteQueue> headerConsumer, Supplier<Loader> bodyFactory) {
         this.headerConsumer = headerConsumer;
-        this.body = body;
+        this.bodyFactory = bodyFactory;
     }
 
     @Override
@@ -38,7 +43,7 @@ public final class HeaderSplitter implements Loader {
             }
         }
         if (!left.isEmpty()) {
-            body.take(left);
+            body().take(left);
         }
     }
 
@@ -57,6 +62,13 @@ public final class HeaderSplitter implements Loader {
             throw new IllegalArgumentException("the snapshot ends before its header is complete");
         }
         headerConsumer.accept(header);
-        body.end();
+        body().end();
+    }
+
+    private Loader body() {
+        if (body == null) {
+            body = bodyFactory.get();
+        }
+        return body;
     }
 }

@@ -27,7 +27,7 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
     StateMachine<R> target();
 
     default SessionApplier<R> newSessionApplier(SessionTable table) {
-        return new SessionApplier<>(target(), table);
+        return new SessionApplier<>(target(), table, null);
     }
 
     /** Returns the restorer for the machine's part of a snapshot, by its cluster version. */

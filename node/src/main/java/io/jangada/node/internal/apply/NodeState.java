@@ -1,6 +1,7 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionTable;
@@ -14,26 +15,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The replicated state that a member keeps beside the state machine and the deduplication table:
- * the cluster version, and from version 2 on the removed members and the client sessions. It
- * depends only on the log. {@link NodeCommand}s and configurations change it, and a snapshot holds
- * it in tagged sections.
+ * All that a member replicates beside its state machine: the deduplication table, incomplete
+ * commands, the snapshot counters, the cluster version, and from version 2 on the removed members
+ * and the client sessions. It depends only on the log, and a {@link SnapshotEnvelope} holds it.
  *
- * <p>The apply thread changes it, and any thread may read it.
+ * <p>The apply thread owns it, and any thread may call the public methods.
  */
 public final class NodeState {
-    /** The section tag of {@link RemovedMembers}. Tag 1 is the deduplication table. */
+    static final int DEDUPLICATION_SECTION = 1;
     private static final int REMOVED_MEMBERS_SECTION = 2;
-
     private static final int SESSIONS_SECTION = 3;
 
+    final SnapshotTrigger trigger;
+    private DeduplicationTable deduplication = new DeduplicationTable();
+    private FragmentAssembler fragments = new FragmentAssembler();
     private final VersionSupport support;
     private volatile int clusterVersion = ClusterVersion.INITIAL;
     private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
     private final SessionTable sessions = new SessionTable();
 
     /** Creates the state before the first log entry, for a member with this support. */
-    public NodeState(VersionSupport support) {
+    public NodeState(VersionSupport support, SnapshotPolicy policy) {
         if (support.highest() > ClusterVersion.LATEST) {
             throw new IllegalArgumentException(
                     "the highest supported cluster version must be at most "
@@ -42,15 +44,23 @@ public final class NodeState {
                             + support.highest());
         }
         this.support = support;
+        this.trigger = new SnapshotTrigger(policy);
     }
 
     /** Returns the state of a new cluster that starts at {@code clusterVersion}. */
     public static NodeState startingAt(int clusterVersion, Members members) {
-        NodeState state = new NodeState(VersionSupport.of("", clusterVersion));
-        state.apply(
-                new NodeCommand.RaiseVersion(clusterVersion, members.all()),
-                new DeduplicationTable());
+        NodeState state =
+                new NodeState(VersionSupport.of("", clusterVersion), SnapshotPolicy.DEFAULT);
+        state.apply(new NodeCommand.RaiseVersion(clusterVersion, members.all()));
         return state;
+    }
+
+    DeduplicationTable deduplication() {
+        return deduplication;
+    }
+
+    FragmentAssembler fragments() {
+        return fragments;
     }
 
     public SessionTable sessions() {
@@ -75,17 +85,17 @@ public final class NodeState {
      *
      * @throws IllegalArgumentException if this member cannot apply it
      */
-    void apply(NodeCommand command, DeduplicationTable deduplication) {
+    void apply(NodeCommand command) {
         requireSupported(command.clusterVersion());
         switch (command) {
-            case NodeCommand.RaiseVersion raise -> raise(raise, deduplication);
+            case NodeCommand.RaiseVersion raise -> raise(raise);
             case NodeCommand.ExpireSessions expiry -> sessions.expire(expiry);
             case NodeCommand.Unreadable unreadable ->
                     throw new IllegalArgumentException(unreadable.problem());
         }
     }
 
-    private void raise(NodeCommand.RaiseVersion command, DeduplicationTable deduplication) {
+    private void raise(NodeCommand.RaiseVersion command) {
         if (command.clusterVersion() <= clusterVersion) {
             return;
         }
@@ -98,6 +108,7 @@ public final class NodeState {
 
     /** Applies a committed configuration, and returns whether it recorded a removal. */
     boolean onConfiguration(Members configuration) {
+        deduplication.onConfiguration(configuration);
         if (clusterVersion == ClusterVersion.INITIAL) {
             return false;
         }
@@ -129,6 +140,8 @@ public final class NodeState {
      */
     void restore(int version, Map<Integer, ByteQueue> sections) {
         Map<Integer, ByteQueue> unread = new TreeMap<>(sections);
+        ByteQueue table = unread.remove(DEDUPLICATION_SECTION);
+        deduplication = DeduplicationTable.decode(table == null ? Bytes.EMPTY : table.readAll());
         ByteQueue removed = unread.remove(REMOVED_MEMBERS_SECTION);
         removedMembers =
                 removed == null ? RemovedMembers.NONE : RemovedMembers.decode(removed.readAll());
@@ -139,5 +152,18 @@ public final class NodeState {
                     "the snapshot header has the unknown sections " + unread.keySet());
         }
         clusterVersion = version;
+    }
+
+    void restoreFragments(FragmentAssembler restored) {
+        fragments = restored;
+    }
+
+    /**
+     * Prepares this state to stand for a later index. Its sessions would run a request of the
+     * skipped entries a second time. They end instead, which clients have to expect anyway.
+     */
+    void skipEntries() {
+        sessions.restore(Bytes.EMPTY);
+        fragments = new FragmentAssembler();
     }
 }

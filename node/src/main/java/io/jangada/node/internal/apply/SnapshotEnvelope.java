@@ -6,45 +6,36 @@ import io.jangada.node.Loader;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.raft.Bytes;
 
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 
 /**
- * Wraps a state machine's snapshot with the member's own replicated state: the snapshot counters,
- * the deduplication table and the {@link NodeState}. The header has format 1, which release 0.4.0
- * reads, at {@link ClusterVersion#INITIAL}, and format 2 above it. {@code node/FORMATS.md}
- * describes both.
+ * Wraps a state machine's snapshot with the member's {@link NodeState}. The header has format 1,
+ * which release 0.4.0 reads, at {@link ClusterVersion#INITIAL}, and format 2 above it. {@code
+ * node/FORMATS.md} describes both.
  */
 public final class SnapshotEnvelope {
     private static final byte PLAIN_FORMAT = 1;
     private static final byte SECTIONED_FORMAT = 2;
     private static final int COUNTER_BYTES = 2 * Long.BYTES;
     private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
-    private static final int DEDUPLICATION_SECTION = 1;
 
     private SnapshotEnvelope() {}
 
-    public static Image wrap(
-            SnapshotTrigger trigger,
-            DeduplicationTable deduplication,
-            NodeState state,
-            Image machine) {
-        Bytes table = deduplication.encode();
+    public static Image wrap(NodeState state, Image machine) {
+        Bytes table = state.deduplication().encode();
         List<Bytes> header =
                 state.clusterVersion() == ClusterVersion.INITIAL
-                        ? List.of(plainHeader(trigger, table))
-                        : sectionedHeader(trigger, table, state);
+                        ? List.of(plainHeader(state.trigger, table))
+                        : sectionedHeader(table, state);
         List<Bytes> parts = new ArrayList<>();
         addWithLength(header, parts);
-        return PrefixedImage.ofParts(parts, machine);
+        return FragmentSnapshot.wrap(state.fragments(), PrefixedImage.ofParts(parts, machine));
     }
 
     private static void addWithLength(List<Bytes> content, List<Bytes> to) {
@@ -63,13 +54,12 @@ public final class SnapshotEnvelope {
         return Bytes.owned(header.array());
     }
 
-    private static List<Bytes> sectionedHeader(
-            SnapshotTrigger trigger, Bytes table, NodeState state) {
+    private static List<Bytes> sectionedHeader(Bytes table, NodeState state) {
         SortedMap<Integer, List<Bytes>> sections = state.sections();
-        sections.put(DEDUPLICATION_SECTION, List.of(table));
+        sections.put(NodeState.DEDUPLICATION_SECTION, List.of(table));
         ByteBuffer fields = ByteBuffer.allocate(1 + Integer.BYTES + COUNTER_BYTES);
         fields.put(SECTIONED_FORMAT).putInt(state.clusterVersion());
-        fields.putLong(trigger.bytes()).putLong(trigger.entries());
+        fields.putLong(state.trigger.bytes()).putLong(state.trigger.entries());
         List<Bytes> header = new ArrayList<>(List.of(Bytes.owned(fields.array())));
         sections.forEach((tag, content) -> {
             header.add(encode(tag));
@@ -79,32 +69,17 @@ public final class SnapshotEnvelope {
     }
 
     /**
-     * Returns a restorer that reads the header and passes the rest to {@code machine}. The trigger,
-     * the table and the state are restored just before the state machine switches to its new state.
+     * Returns a restorer that reads the header and passes the rest to the machine's restorer. The
+     * header takes effect just before the state machine switches to its new state.
+     *
+     * @param machine creates that restorer from the cluster version, once the header has been read
      */
-    public static Loader unwrap(
-            Loader machine,
-            SnapshotTrigger trigger,
-            NodeState state,
-            Consumer<DeduplicationTable> onTable) {
-        return unwrap(version -> machine, trigger, state, onTable);
-    }
-
-    /** Creates the machine's restorer from the cluster version, once the header has been read. */
-    public static Loader unwrap(
-            IntFunction<Loader> machine,
-            SnapshotTrigger trigger,
-            NodeState state,
-            Consumer<DeduplicationTable> onTable) {
+    public static Loader unwrap(NodeState state, IntFunction<Loader> machine) {
         state.sessions().prepareRestore();
-        return new VersionCheck(state, header -> restore(header, trigger, state, onTable), machine);
+        return FragmentSnapshot.unwrap(new VersionCheck(state, machine), state::restoreFragments);
     }
 
-    private static void restore(
-            ByteQueue header,
-            SnapshotTrigger trigger,
-            NodeState state,
-            Consumer<DeduplicationTable> onTable) {
+    private static void restore(ByteQueue header, NodeState state) {
         byte format = header.size() == 0 ? 0 : header.readByte();
         boolean sectioned = format == SECTIONED_FORMAT;
         int fixedBytes = (sectioned ? Integer.BYTES : 0) + COUNTER_BYTES;
@@ -117,11 +92,10 @@ public final class SnapshotEnvelope {
                 "has the invalid cluster version " + clusterVersion);
         long bytes = header.readLong();
         long entries = header.readLong();
-        SortedMap<Integer, ByteQueue> sections = sectioned ? readSections(header) : new TreeMap<>();
-        ByteQueue table = sectioned ? sections.remove(DEDUPLICATION_SECTION) : header;
-        onTable.accept(DeduplicationTable.decode(table == null ? Bytes.EMPTY : table.readAll()));
+        Map<Integer, ByteQueue> sections =
+                sectioned ? readSections(header) : Map.of(NodeState.DEDUPLICATION_SECTION, header);
         state.restore(clusterVersion, sections);
-        trigger.restore(bytes, entries);
+        state.trigger.restore(bytes, entries);
     }
 
     private static SortedMap<Integer, ByteQueue> readSections(ByteQueue rest) {
@@ -142,33 +116,6 @@ public final class SnapshotEnvelope {
         }
     }
 
-    /** Creates its restorer at the first call. */
-    private static final class LazyLoader implements Loader {
-        private final Supplier<Loader> factory;
-        private @Nullable Loader loader;
-
-        LazyLoader(Supplier<Loader> factory) {
-            this.factory = factory;
-        }
-
-        private Loader loader() {
-            if (loader == null) {
-                loader = factory.get();
-            }
-            return loader;
-        }
-
-        @Override
-        public void take(Bytes chunk) {
-            loader().take(chunk);
-        }
-
-        @Override
-        public void end() {
-            loader().end();
-        }
-    }
-
     /**
      * Refuses a snapshot of an unsupported cluster version at its first bytes, before the state
      * machine can fail on a format that it does not know. Every format from 2 on starts alike.
@@ -182,9 +129,11 @@ public final class SnapshotEnvelope {
         private final Loader next;
         private int version = ClusterVersion.INITIAL;
 
-        VersionCheck(NodeState state, Consumer<ByteQueue> header, IntFunction<Loader> machine) {
+        VersionCheck(NodeState state, IntFunction<Loader> machine) {
             this.state = state;
-            this.next = new HeaderSplitter(header, new LazyLoader(() -> machine.apply(version)));
+            this.next =
+                    new HeaderSplitter(
+                            header -> restore(header, state), () -> machine.apply(version));
         }
 
         @Override

@@ -10,37 +10,20 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Logs where the apply thread is stuck. The logging thread takes the stack. */
-public final class ApplyStallLogger implements ApplyMonitor.Listener {
+public record ApplyStallLogger(
+        ServerId self,
+        MemberNames names,
+        Supplier<List<StackTraceElement>> stack,
+        AsyncLogger queue)
+        implements ApplyMonitor.Listener {
     private static final int FRAMES_MAX = 64;
-
-    private final Supplier<String> self;
-    private final Supplier<List<StackTraceElement>> stack;
-    private final AsyncLogger queue;
-
-    public ApplyStallLogger(
-            ServerId self,
-            MemberNames names,
-            Supplier<List<StackTraceElement>> stack,
-            AsyncLogger queue) {
-        this.self = () -> names.of(self);
-        this.stack = stack;
-        this.queue = queue;
-    }
 
     @Override
     public void stuck(long appliedIndex, long stalledNanos) {
-        queue.add(
-                Level.WARNING,
-                () ->
-                        "the state machine of "
-                                + self.get()
-                                + " has been stuck after index "
-                                + appliedIndex
-                                + " for "
-                                + TimeUnit.NANOSECONDS.toMillis(stalledNanos)
-                                + " ms; a leader hands over if another voter makes progress. The"
-                                + " apply thread is"
-                                + frames());
+        String event =
+                "has been stuck after index %s for %s ms; a leader hands over if another voter makes progress"
+                        .formatted(appliedIndex, TimeUnit.NANOSECONDS.toMillis(stalledNanos));
+        log(Level.WARNING, () -> event + ". The apply thread is" + frames());
     }
 
     private String frames() {
@@ -52,13 +35,11 @@ public final class ApplyStallLogger implements ApplyMonitor.Listener {
 
     @Override
     public void resumed(long stalledNanos) {
-        queue.add(
-                Level.INFO,
-                () ->
-                        "the state machine of "
-                                + self.get()
-                                + " continues after "
-                                + TimeUnit.NANOSECONDS.toMillis(stalledNanos)
-                                + " ms");
+        long millis = TimeUnit.NANOSECONDS.toMillis(stalledNanos);
+        log(Level.INFO, () -> "continues after " + millis + " ms");
+    }
+
+    private void log(Level level, Supplier<String> event) {
+        queue.add(level, () -> "the state machine of " + names.of(self) + " " + event.get());
     }
 }

@@ -21,6 +21,7 @@ import io.jangada.raft.Input;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Sizes;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -49,14 +50,7 @@ public final class ProposalCoordinator<R> {
         this.journal = member.journal();
         this.applier = member.applier();
         this.proposals = member.proposals();
-        this.forwarder =
-                new ProposalForwarder<>(
-                        config,
-                        member.boot(),
-                        proposals,
-                        new FragmentSender(
-                                config.core(), journal, applier.entries()::assembledBytes),
-                        new ForwardWindow(journal.queueBytesMax()));
+        this.forwarder = new ProposalForwarder<>(member, this::step);
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.proposalLimit =
                 new AdaptiveProposalLimit(
@@ -106,8 +100,7 @@ public final class ProposalCoordinator<R> {
         forwards.forEach(receive);
         return forwarder.sendBatches(
                         now,
-                        () -> leader.id() != null && !journal.full() && leavesRoomForForwards(),
-                        this::step)
+                        () -> leader.id() != null && !journal.full() && leavesRoomForForwards())
                 || !forwards.isEmpty();
     }
 
@@ -132,7 +125,7 @@ public final class ProposalCoordinator<R> {
         Raft raft = runner.protocol().core();
         long before = raft.status().lastLogIndex();
         if (!journal.full()) {
-            step(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
+            step(List.of(payload));
         }
         return raft.status().lastLogIndex() > before;
     }
@@ -141,8 +134,10 @@ public final class ProposalCoordinator<R> {
         proposeNodeCommand(EntryCodec.emptyEntry(member.config().self(), member.boot()));
     }
 
-    private void step(Input proposal, List<Payload> commands) {
-        runner.step(new ProtocolInput.Core(proposal, commands));
+    private void step(List<Payload> commands) {
+        int[] sizes = new int[commands.size()];
+        Arrays.setAll(sizes, i -> commands.get(i).size());
+        runner.step(new ProtocolInput.Core(new Input.Propose(0, Sizes.of(sizes)), commands));
     }
 
     /**

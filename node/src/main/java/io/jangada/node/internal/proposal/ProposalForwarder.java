@@ -3,6 +3,7 @@ package io.jangada.node.internal.proposal;
 import io.jangada.node.Config;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
@@ -10,16 +11,15 @@ import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
 import io.jangada.raft.Refusal;
-import io.jangada.raft.Sizes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Sends this member's proposals to the leader in batches, and resends those that may have been
@@ -30,6 +30,7 @@ public final class ProposalForwarder<R> {
     private final Config config;
     private final long boot;
     private final PendingProposals<R> proposals;
+    private final Consumer<List<Payload>> propose;
     private final FragmentSender fragments;
     private final ForwardWindow window;
 
@@ -45,17 +46,17 @@ public final class ProposalForwarder<R> {
     private boolean sent;
     private boolean forwarded;
 
-    public ProposalForwarder(
-            Config config,
-            long boot,
-            PendingProposals<R> proposals,
-            FragmentSender fragments,
-            ForwardWindow window) {
-        this.window = window;
-        this.fragments = fragments;
-        this.config = config;
-        this.boot = boot;
-        this.proposals = proposals;
+    ProposalForwarder(MemberContext<R> member, Consumer<List<Payload>> propose) {
+        this.config = member.config();
+        this.boot = member.boot();
+        this.proposals = member.proposals();
+        this.propose = propose;
+        this.fragments =
+                new FragmentSender(
+                        config.core(),
+                        member.journal(),
+                        member.applier().entries()::assembledBytes);
+        this.window = new ForwardWindow(member.journal().queueBytesMax());
     }
 
     /** Resends all sent proposals because they may be lost. Duplicates are harmless. */
@@ -136,12 +137,11 @@ public final class ProposalForwarder<R> {
      * disk is far behind: the other members can commit without that disk, so nothing else would
      * bound its queue.
      */
-    public boolean sendBatches(
-            long now, SendCondition condition, BiConsumer<Input, List<Payload>> step) {
+    public boolean sendBatches(long now, BooleanSupplier condition) {
         boolean worked = false;
-        while (!blocked && !unsentQueue.isEmpty() && condition.canSend()) {
+        while (!blocked && !unsentQueue.isEmpty() && condition.getAsBoolean()) {
             if (unsentQueue.element().fragmented) {
-                if (!sendFragment(now, step)) {
+                if (!sendFragment(now)) {
                     break;
                 }
                 worked = true;
@@ -156,16 +156,12 @@ public final class ProposalForwarder<R> {
                 break;
             }
             List<Payload> payloads = new ArrayList<>(batch.size());
-            int[] sizes = new int[batch.size()];
-            for (int i = 0; i < sizes.length; i++) {
-                PendingProposal<R> pending = batch.get(i);
-                Payload payload = EntryCodec.encode(idOf(pending), pending.command);
-                payloads.add(payload);
-                sizes[i] = payload.size();
+            for (PendingProposal<R> pending : batch) {
+                payloads.add(EntryCodec.encode(idOf(pending), pending.command));
             }
             rejection = null;
             sent = false;
-            step.accept(new Input.Propose(0, Sizes.of(sizes)), payloads);
+            propose.accept(payloads);
             if (sent && forwarded) {
                 countInWindow(batch);
             }
@@ -179,7 +175,7 @@ public final class ProposalForwarder<R> {
      * The proposal stays first until it is applied or expires: a later one that overtook it would
      * discard its fragments.
      */
-    private boolean sendFragment(long now, BiConsumer<Input, List<Payload>> step) {
+    private boolean sendFragment(long now) {
         PendingProposal<R> pending = unsentQueue.element();
         if (proposals.appliedSequence() >= pending.sequence) {
             unsentQueue.remove();
@@ -189,9 +185,8 @@ public final class ProposalForwarder<R> {
         if (fragment == null) {
             return false;
         }
-        Payload payload = EntryCodec.encode(fragment);
         sent = false;
-        step.accept(new Input.Propose(0, Sizes.of(payload.size())), List.of(payload));
+        propose.accept(List.of(EntryCodec.encode(fragment)));
         if (sent) {
             pending.everSent = true;
             fragments.onSent(fragment);
@@ -210,11 +205,6 @@ public final class ProposalForwarder<R> {
 
     private ProposalId idOf(PendingProposal<R> pending) {
         return new ProposalId(config.self(), boot, pending.sequence, pending.isSessionCommand());
-    }
-
-    /** Tells whether a leader is known and the WAL's queue has room. */
-    public interface SendCondition {
-        boolean canSend();
     }
 
     /** Handles the result of proposing a batch, and returns whether there was progress. */

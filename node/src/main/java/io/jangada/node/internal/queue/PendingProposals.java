@@ -50,10 +50,6 @@ public final class PendingProposals<R> {
         public boolean expired;
         private boolean done;
 
-        public PendingProposal(Bytes command, long deadline) {
-            this(command, deadline, false, null);
-        }
-
         public PendingProposal(
                 Bytes command,
                 long deadline,
@@ -340,7 +336,7 @@ public final class PendingProposals<R> {
 
     /** Removes and returns the proposals whose deadline has passed. */
     public synchronized List<PendingProposal<R>> expire(long now) {
-        List<PendingProposal<R>> expired = List.of();
+        List<PendingProposal<R>> expired = new ArrayList<>();
         while (true) {
             PendingProposal<R> oldest = byAge.peek();
             if (oldest == null || (!oldest.done && oldest.deadline > now)) {
@@ -351,9 +347,6 @@ public final class PendingProposals<R> {
             byAgeBytes -= oldest.command.size();
             if (!oldest.done) {
                 markDone(oldest);
-                if (expired.isEmpty()) {
-                    expired = new ArrayList<>();
-                }
                 expired.add(oldest);
             }
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,29 +18,28 @@ import java.util.concurrent.CompletableFuture;
  * completed outside it.
  */
 public final class PendingReads {
+    /** When a read is complete, and which thread completes it. */
+    public enum Kind {
+        /** The apply thread completes it once the read index is applied. */
+        APPLIED,
+        /** The same, but the driver completes it if the read index is already applied. */
+        DIRECT,
+        /** It is complete as soon as the read index is known. */
+        WITHOUT_APPLY
+    }
+
     /** Reads that share one ticket. Owned by the driver, then by the applier. */
     public static final class ReadBatch {
         public final ReadMode mode;
-        final List<CompletableFuture<ReadOutcome>> reads;
-        public final long deadline;
+        public final Kind kind;
+        final List<CompletableFuture<ReadOutcome>> reads = new ArrayList<>();
 
-        /** False if the batch is complete as soon as its read index is known. */
-        public final boolean awaitsApply;
+        /** Set when the driver takes the batch. */
+        public long deadline;
 
-        /** True if the driver may complete the batch when its read index is already applied. */
-        public final boolean direct;
-
-        private ReadBatch(
-                ReadMode mode,
-                List<CompletableFuture<ReadOutcome>> reads,
-                long deadline,
-                boolean awaitsApply,
-                boolean direct) {
-            this.direct = direct;
-            this.awaitsApply = awaitsApply;
+        private ReadBatch(ReadMode mode, Kind kind) {
             this.mode = mode;
-            this.reads = reads;
-            this.deadline = deadline;
+            this.kind = kind;
         }
     }
 
@@ -47,11 +47,7 @@ public final class PendingReads {
     private static final int WITHOUT_APPLY_RESERVE = 256;
 
     private final int countMax;
-    private List<CompletableFuture<ReadOutcome>> newWithoutApply = new ArrayList<>();
-    private final EnumMap<ReadMode, List<CompletableFuture<ReadOutcome>>> newReads =
-            new EnumMap<>(ReadMode.class);
-    private final EnumMap<ReadMode, List<CompletableFuture<ReadOutcome>>> newDirectReads =
-            new EnumMap<>(ReadMode.class);
+    private final Map<Kind, Map<ReadMode, ReadBatch>> open = new EnumMap<>(Kind.class);
 
     /** The batches that were taken and are not complete yet. */
     private final Set<ReadBatch> taken = new LinkedHashSet<>();
@@ -63,38 +59,24 @@ public final class PendingReads {
         this.countMax = countMax;
     }
 
-    /** Adds a read and returns its future, which is already complete if the read is rejected. */
-    public CompletableFuture<ReadOutcome> offer(ReadMode mode) {
-        return offer(mode, true, false);
-    }
-
-    /** Like {@link #offer}, for a read whose callbacks may run on the Raft thread. */
-    public CompletableFuture<ReadOutcome> offerDirect(ReadMode mode) {
-        return offer(mode, true, true);
-    }
-
     /**
      * Adds a request for a heartbeat round alone. Its completion does not permit a read of the
      * state machine.
      */
     public CompletableFuture<ReadOutcome> offerWithoutApply() {
-        return offer(ReadMode.READ_INDEX, false, false);
+        return offer(ReadMode.READ_INDEX, Kind.WITHOUT_APPLY);
     }
 
-    private CompletableFuture<ReadOutcome> offer(
-            ReadMode mode, boolean awaitsApply, boolean direct) {
+    /** Adds a read and returns its future, which is already complete if the read is rejected. */
+    public CompletableFuture<ReadOutcome> offer(ReadMode mode, Kind kind) {
+        int reserve = kind == Kind.WITHOUT_APPLY ? WITHOUT_APPLY_RESERVE : 0;
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
         Reason refused;
         synchronized (this) {
-            if (!stopped && count - (awaitsApply ? 0 : WITHOUT_APPLY_RESERVE) < countMax) {
+            if (!stopped && count - reserve < countMax) {
                 count++;
-                if (awaitsApply) {
-                    (direct ? newDirectReads : newReads)
-                            .computeIfAbsent(mode, ignored -> new ArrayList<>())
-                            .add(read);
-                } else {
-                    newWithoutApply.add(read);
-                }
+                var byMode = open.computeIfAbsent(kind, ignored -> new EnumMap<>(ReadMode.class));
+                byMode.computeIfAbsent(mode, ignored -> new ReadBatch(mode, kind)).reads.add(read);
                 return read;
             }
             refused = stopped ? Reason.STOPPED : Reason.BUSY;
@@ -104,7 +86,7 @@ public final class PendingReads {
     }
 
     public synchronized boolean isEmpty() {
-        return newReads.isEmpty() && newDirectReads.isEmpty() && newWithoutApply.isEmpty();
+        return open.isEmpty();
     }
 
     /** The number of reads that have not completed. */
@@ -115,17 +97,9 @@ public final class PendingReads {
     /** Returns the reads added since the last call, as one batch for each mode and kind. */
     public synchronized List<ReadBatch> take(long deadline) {
         List<ReadBatch> batches = new ArrayList<>();
-        newReads.forEach(
-                (mode, reads) -> batches.add(new ReadBatch(mode, reads, deadline, true, false)));
-        newReads.clear();
-        newDirectReads.forEach(
-                (mode, reads) -> batches.add(new ReadBatch(mode, reads, deadline, true, true)));
-        newDirectReads.clear();
-        if (!newWithoutApply.isEmpty()) {
-            batches.add(
-                    new ReadBatch(ReadMode.READ_INDEX, newWithoutApply, deadline, false, false));
-            newWithoutApply = new ArrayList<>();
-        }
+        open.values().forEach(byMode -> batches.addAll(byMode.values()));
+        open.clear();
+        batches.forEach(batch -> batch.deadline = deadline);
         taken.addAll(batches);
         return batches;
     }

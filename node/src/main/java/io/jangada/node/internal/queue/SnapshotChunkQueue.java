@@ -5,12 +5,12 @@ import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * A bounded queue that carries the chunks of one snapshot from the snapshot thread to the apply
- * thread. It holds at most {@value #CAPACITY} chunks. One lock guards it and is held only to add or
- * remove a chunk.
+ * thread. It holds at most {@value #CAPACITY} chunks.
  */
 public final class SnapshotChunkQueue {
     private static final int CAPACITY = 4;
@@ -18,8 +18,8 @@ public final class SnapshotChunkQueue {
     private final Snapshot snapshot;
     private final Runnable wakeConsumer;
     private final Runnable wakeProducer;
-    private final ArrayDeque<Bytes> chunks = new ArrayDeque<>();
-    private boolean ended;
+    private final Queue<Bytes> chunks = new ConcurrentLinkedQueue<>();
+    private volatile boolean ended;
     private volatile boolean restSkipped;
 
     /**
@@ -41,14 +41,12 @@ public final class SnapshotChunkQueue {
         return snapshot.lastIncludedIndex();
     }
 
-    public synchronized boolean hasRoom() {
+    public boolean hasRoom() {
         return chunks.size() < CAPACITY;
     }
 
     public void put(Bytes chunk) {
-        synchronized (this) {
-            chunks.add(chunk);
-        }
+        chunks.add(chunk);
         wakeConsumer.run();
     }
 
@@ -63,18 +61,13 @@ public final class SnapshotChunkQueue {
 
     /** Marks the end of the snapshot. */
     public void end() {
-        synchronized (this) {
-            ended = true;
-        }
+        ended = true;
         wakeConsumer.run();
     }
 
     /** Removes and returns the next chunk, or null if none is available yet. */
     public @Nullable Bytes poll() {
-        Bytes chunk;
-        synchronized (this) {
-            chunk = chunks.poll();
-        }
+        Bytes chunk = chunks.poll();
         if (chunk != null) {
             wakeProducer.run();
         }
@@ -82,7 +75,7 @@ public final class SnapshotChunkQueue {
     }
 
     /** Whether the end is marked and all chunks were taken. */
-    public synchronized boolean isDrained() {
+    public boolean isDrained() {
         return ended && chunks.isEmpty();
     }
 }

@@ -106,7 +106,7 @@ public final class ReadDispatcher {
         if (batch == null) {
             return;
         }
-        if (batch.awaitsApply) {
+        if (batch.kind != PendingReads.Kind.WITHOUT_APPLY) {
             member.applier().read(readIndex, batch);
         } else {
             reads.complete(batch, new ReadOutcome.Ready(readIndex));

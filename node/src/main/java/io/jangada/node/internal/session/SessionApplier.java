@@ -31,10 +31,6 @@ public final class SessionApplier<R> {
     private final AtomicLong retriesAnswered = new AtomicLong();
     private final AtomicLong responsesUnavailable = new AtomicLong();
 
-    public SessionApplier(StateMachine<R> machine, SessionTable table) {
-        this(machine, table, null);
-    }
-
     /**
      * @param saved null unless the machine is durable
      */

@@ -2,7 +2,6 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
-import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.DurableMachineAdapter;
 import io.jangada.node.internal.protocol.ProtocolInput;
@@ -11,7 +10,6 @@ import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
@@ -19,7 +17,6 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
-import java.util.function.Consumer;
 
 /**
  * For a durable state machine: a checkpoint of the member's own state compacts the log, and peers
@@ -35,10 +32,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     private record Running() implements Phase {}
 
-    private final Raft raft;
-    private final Consumer<ProtocolInput> step;
-    private final SnapshotWorker worker;
-    private final Applier<?> applier;
+    private final SnapshotContext context;
     private final Checkpointer checkpointer;
     private final DurableMachineAdapter<?> machine;
     private final SnapshotSaver saver;
@@ -57,10 +51,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
             Checkpointer checkpointer,
             FullSnapshotStrategy whileInMemory,
             long now) {
-        this.raft = context.raft();
-        this.step = context.protocol();
-        this.worker = context.worker();
-        this.applier = context.applier();
+        this.context = context;
         this.checkpointer = checkpointer;
         this.machine = checkpointer.adapter();
         this.saver = whileInMemory.saver();
@@ -72,7 +63,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public void planRebase(boolean forced) {
-        Snapshot rebase = LogRebase.plan(machine.stored(), raft, forced);
+        Snapshot rebase = LogRebase.plan(machine.stored(), context.raft(), forced);
         if (rebase != null) {
             phase = new Rebasing(rebase);
             LOG.log(
@@ -96,15 +87,18 @@ final class CheckpointStrategy implements SnapshotStrategy {
     public void tick(long now) {
         if (phase instanceof Rebasing(Snapshot at)) {
             if (claimCheckpoint(now)) {
-                applier.rebase(
-                        checkpointer, new Position(at.lastIncludedIndex(), at.lastIncludedTerm()));
+                context.applier()
+                        .rebase(
+                                checkpointer,
+                                new Position(at.lastIncludedIndex(), at.lastIncludedTerm()));
             }
         } else if (machine.isDurable()) {
             transfers.tick(now);
             boolean followerWaits = transfers.isCapturing() || !lostFollowers.isEmpty();
             if (followerWaits) {
                 Position stored = machine.stored();
-                step.accept(new ProtocolInput.MachineStored(stored.index(), stored.term()));
+                context.protocol()
+                        .accept(new ProtocolInput.MachineStored(stored.index(), stored.term()));
             }
             saver.writeIfDurable();
             requestCheckpointIfNeeded(now);
@@ -115,14 +109,14 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     /** Replaces a full snapshot file, and makes the core offer a snapshot in place of entries. */
     private void requestCheckpointIfNeeded(long now) {
-        Status status = raft.status();
+        Status status = context.raft().status();
         if (status.snapshotIndex() > 0) {
             lostFollowers.offerSnapshot();
         }
-        long full = worker.newestFullIndex();
+        long full = context.worker().newestFullIndex();
         boolean needed = !lostFollowers.isEmpty() || (full > 0 && full <= status.lastApplied());
         if (needed && claimCheckpoint(now)) {
-            applier.requestSnapshot();
+            context.applier().requestSnapshot();
         }
     }
 
@@ -156,7 +150,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
     public void onWritten(long index) {
         machine.onCheckpointWritten(index);
         if (phase instanceof Rebasing(Snapshot checkpoint)) {
-            step.accept(new ProtocolInput.Core(new Input.SnapshotReceived(checkpoint)));
+            context.step(new Input.SnapshotReceived(checkpoint));
             phase = new Running();
         }
     }
@@ -168,7 +162,9 @@ final class CheckpointStrategy implements SnapshotStrategy {
             return offer;
         }
         Snapshot export =
-                offer.term() == raft.status().currentTerm() ? transfers.offer(to, now) : null;
+                offer.term() == context.raft().status().currentTerm()
+                        ? transfers.offer(to, now)
+                        : null;
         return export == null ? null : new Message.InstallSnapshot(offer.term(), export);
     }
 
@@ -195,7 +191,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public long limitCompaction(long upTo) {
-        return transfers.limitCompaction(upTo, raft.status());
+        return transfers.limitCompaction(upTo, context.raft().status());
     }
 
     @Override

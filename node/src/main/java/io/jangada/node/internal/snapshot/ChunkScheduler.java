@@ -1,13 +1,11 @@
 package io.jangada.node.internal.snapshot;
 
+import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -26,13 +24,8 @@ final class ChunkScheduler {
     /** The manifest is requested like a chunk with this offset. */
     static final long MANIFEST_OFFSET = -1;
 
-    /** Sends a chunk request to a member. */
-    @FunctionalInterface
-    interface ChunkRequester {
-        void send(ServerId source, Message.FetchSnapshot request);
-    }
-
     final Snapshot snapshot;
+    private final DriverInbox inbox;
     private final long timeoutNanos;
     private final ArrayDeque<ServerId> sources = new ArrayDeque<>();
 
@@ -56,7 +49,9 @@ final class ChunkScheduler {
             ServerId leader,
             List<ServerId> others,
             long timeoutNanos,
+            DriverInbox inbox,
             long now) {
+        this.inbox = inbox;
         this.snapshot = snapshot;
         this.timeoutNanos = timeoutNanos;
         this.lastProgressNanos = now;
@@ -65,9 +60,8 @@ final class ChunkScheduler {
         sources.add(leader);
     }
 
-    boolean isFor(Snapshot other) {
-        return snapshot.lastIncludedIndex() == other.lastIncludedIndex()
-                && snapshot.lastIncludedTerm() == other.lastIncludedTerm();
+    boolean isFor(long index, long term) {
+        return snapshot.lastIncludedIndex() == index && snapshot.lastIncludedTerm() == term;
     }
 
     /**
@@ -91,7 +85,7 @@ final class ChunkScheduler {
     }
 
     /** Requests those {@code offsets} that are not in flight, up to {@code inFlightMax}. */
-    void request(List<Long> offsets, int inFlightMax, long now, ChunkRequester requester) {
+    void request(List<Long> offsets, int inFlightMax, long now) {
         ServerId source = sources.peekFirst();
         if (source == null) {
             return;
@@ -99,13 +93,10 @@ final class ChunkScheduler {
         for (long offset : offsets) {
             if (inFlight.size() < inFlightMax && !inFlight.containsKey(offset)) {
                 inFlight.put(offset, now);
-                requester.send(
-                        source,
-                        new Message.FetchSnapshot(
-                                snapshot.lastIncludedTerm(),
-                                snapshot.lastIncludedIndex(),
-                                snapshot.lastIncludedTerm(),
-                                offset));
+                long term = snapshot.lastIncludedTerm();
+                var request =
+                        new Message.FetchSnapshot(term, snapshot.lastIncludedIndex(), term, offset);
+                inbox.report(new DriverInbox.SendRequested(source, request, List.of()));
             }
         }
     }
@@ -132,18 +123,9 @@ final class ChunkScheduler {
     void expire(long now) {
         lastProgressNanos = progressed ? now : lastProgressNanos;
         progressed = false;
-        List<Long> late = new ArrayList<>();
-        inFlight.forEach((offset, sentAtNanos) -> {
-            if (now - sentAtNanos >= timeoutNanos) {
-                late.add(offset);
-            }
-        });
-        if (!late.isEmpty()) {
-            late.forEach(inFlight::remove);
-            @Nullable ServerId unresponsive = sources.pollFirst();
-            if (unresponsive != null) {
-                sources.addLast(unresponsive);
-            }
+        boolean late = inFlight.values().removeIf(sentAtNanos -> now - sentAtNanos >= timeoutNanos);
+        if (late && !sources.isEmpty()) {
+            sources.addLast(sources.removeFirst());
         }
     }
 }

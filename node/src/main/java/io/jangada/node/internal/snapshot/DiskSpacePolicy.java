@@ -37,14 +37,10 @@ final class DiskSpacePolicy {
     private long attemptNanos;
     private long attemptUsableBytes;
 
-    DiskSpacePolicy(
-            SnapshotPolicy policy,
-            Journal journal,
-            LogRetention retention,
-            BooleanSupplier durable) {
+    DiskSpacePolicy(SnapshotContext context, LogRetention retention, BooleanSupplier durable) {
         this.durable = durable;
-        this.policy = policy;
-        this.journal = journal;
+        this.policy = context.config().snapshots();
+        this.journal = context.journal();
         this.retention = retention;
     }
 

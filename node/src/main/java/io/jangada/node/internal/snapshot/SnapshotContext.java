@@ -23,7 +23,7 @@ public record SnapshotContext(
         Journal journal,
         SnapshotWorker worker,
         Applier<?> applier) {
-    Consumer<Input> step() {
-        return input -> protocol.accept(new ProtocolInput.Core(input));
+    void step(Input input) {
+        protocol.accept(new ProtocolInput.Core(input));
     }
 }

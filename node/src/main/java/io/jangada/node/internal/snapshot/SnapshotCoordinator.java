@@ -1,14 +1,11 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.Config;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
-import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
-import io.jangada.node.storage.Journal;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
@@ -19,7 +16,6 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
-import java.util.function.Consumer;
 
 /**
  * Decides on the Raft thread when the log is compacted and what peers are offered. {@link
@@ -29,12 +25,8 @@ import java.util.function.Consumer;
 public final class SnapshotCoordinator {
     private static final System.Logger LOG = System.getLogger(SnapshotCoordinator.class.getName());
 
-    private final Config config;
+    private final SnapshotContext context;
     private final Raft raft;
-    private final Consumer<Input> step;
-    private final Journal journal;
-    private final SnapshotWorker worker;
-    private final Applier<?> applier;
     private final LogRetention retention;
     private final SnapshotSaver saver;
     private final SnapshotInstaller installer;
@@ -49,24 +41,19 @@ public final class SnapshotCoordinator {
             Snapshot snapshot,
             Runnable requestTurn,
             long now) {
-        this.config = context.config();
+        this.context = context;
         this.raft = context.raft();
-        this.step = context.step();
-        this.journal = context.journal();
-        this.worker = context.worker();
-        this.applier = context.applier();
-        this.retention = new LogRetention(config.snapshots(), snapshot.lastIncludedIndex());
+        this.retention =
+                new LogRetention(context.config().snapshots(), snapshot.lastIncludedIndex());
         this.saver = new SnapshotSaver(context, retention, requestTurn, now);
         this.installer = new SnapshotInstaller(context, commitDispatcher, retention, saver);
-        this.lostFollowers = new LostFollowers(step, () -> compact(1));
+        this.lostFollowers = new LostFollowers(context::step, () -> compact(1));
         FullSnapshotStrategy full = new FullSnapshotStrategy(raft, saver, lostFollowers);
         this.strategy =
-                applier.capture() instanceof Checkpointer checkpointer
+                context.applier().capture() instanceof Checkpointer checkpointer
                         ? new CheckpointStrategy(context, checkpointer, full, now)
                         : full;
-        this.diskSpace =
-                new DiskSpacePolicy(
-                        config.snapshots(), journal, retention, strategy::writesCheckpoints);
+        this.diskSpace = new DiskSpacePolicy(context, retention, strategy::writesCheckpoints);
     }
 
     public SnapshotSaver saver() {
@@ -107,7 +94,7 @@ public final class SnapshotCoordinator {
         saver.onWritten();
         strategy.onWritten(index);
         if (!replacesLog) {
-            step.accept(new Input.SnapshotTaken(index));
+            context.step(new Input.SnapshotTaken(index));
             compact(retention.compactionIndex(index));
             lostFollowers.offerSnapshot();
         }
@@ -151,15 +138,15 @@ public final class SnapshotCoordinator {
                     case CLOSE -> "only closing it failed, so its resources may have leaked";
                 };
         return "the state machine of member %s failed in the snapshot at index %d; %s"
-                .formatted(config.self(), failed.index(), consequence);
+                .formatted(context.config().self(), failed.index(), consequence);
     }
 
     /** Compacts the log and requests a snapshot as {@link DiskSpacePolicy} decides. */
     private void limitDiskUse(long now) {
         Status status = raft.status();
         long snapshotIndex = status.snapshotIndex();
-        long estimatedBytes = applier.snapshotBytes();
-        worker.setSpaceLow(diskSpace.isSpaceLow(estimatedBytes));
+        long estimatedBytes = context.applier().snapshotBytes();
+        context.worker().setSpaceLow(diskSpace.isSpaceLow(estimatedBytes));
         if (saver.isNewestCorrupt() || snapshotIndex > status.commitIndex()) {
             return; // The snapshot is damaged or lost, so the log may be the only copy.
         }
@@ -170,18 +157,19 @@ public final class SnapshotCoordinator {
             compact(upTo);
         }
         if (saver.isIdle()
-                && diskSpace.claimSnapshot(now, status, estimatedBytes, worker.newestBytes())) {
+                && diskSpace.claimSnapshot(
+                        now, status, estimatedBytes, context.worker().newestBytes())) {
             saver.requestUnlessRetrying();
         }
     }
 
     private void compact(long upTo) {
         long index =
-                diskSpace.isSpaceLow(applier.snapshotBytes())
+                diskSpace.isSpaceLow(context.applier().snapshotBytes())
                         ? upTo
                         : strategy.limitCompaction(upTo);
-        step.accept(new Input.Compact(index));
-        journal.compact(raft.status().firstLogIndex() - 1);
+        context.step(new Input.Compact(index));
+        context.journal().compact(raft.status().firstLogIndex() - 1);
     }
 
     /** Drops the log up to an applied entry that is damaged, once a snapshot includes it. */
@@ -190,8 +178,8 @@ public final class SnapshotCoordinator {
             saver.requestSnapshotForRepair(now);
             return;
         }
-        step.accept(new Input.Compact(index));
-        journal.compact(raft.status().firstLogIndex() - 1);
+        context.step(new Input.Compact(index));
+        context.journal().compact(raft.status().firstLogIndex() - 1);
     }
 
     /** Responds to a peer that needs a snapshot that includes {@code minIndex}. */
@@ -220,6 +208,6 @@ public final class SnapshotCoordinator {
 
     public void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {
         strategy.onChunkRequest(from, request, now);
-        worker.onChunkRequest(from, request);
+        context.worker().onChunkRequest(from, request);
     }
 }

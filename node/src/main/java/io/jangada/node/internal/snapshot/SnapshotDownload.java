@@ -5,7 +5,6 @@ import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.Snapshots;
 import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 
@@ -66,11 +65,6 @@ final class SnapshotDownload {
                 : new SnapshotWorker.DownloadProgress(files.received(), wanted.bytes());
     }
 
-    boolean isFor(Message.SnapshotChunk chunk) {
-        return scheduler.snapshot.lastIncludedIndex() == chunk.lastIncludedIndex()
-                && scheduler.snapshot.lastIncludedTerm() == chunk.lastIncludedTerm();
-    }
-
     /**
      * Whether the state machine has reached this snapshot's index through log entries, as the given
      * local snapshot shows. The download must then end: its sources may be gone, and no leader
@@ -95,30 +89,26 @@ final class SnapshotDownload {
      *
      * @param mayRequest whether the rate limit allows more requests now
      */
-    DownloadState advance(long now, boolean mayRequest, ChunkScheduler.ChunkRequester requester) {
+    DownloadState advance(long now, boolean mayRequest) {
         if (finalState != null) {
             return finalState;
         }
         return switch (phase) {
             case REQUESTING_MANIFEST ->
-                    request(List.of(ChunkScheduler.MANIFEST_OFFSET), now, mayRequest, requester);
+                    request(List.of(ChunkScheduler.MANIFEST_OFFSET), now, mayRequest);
             case SCANNING_PARTIAL_FILE -> advanceFiles(DownloadPhase.FETCHING_CHUNKS);
-            case FETCHING_CHUNKS -> requestMissingChunks(now, mayRequest, requester);
+            case FETCHING_CHUNKS -> requestMissingChunks(now, mayRequest);
             case VERIFYING -> advanceFiles(DownloadPhase.REQUESTING_MANIFEST);
         };
     }
 
-    private DownloadState request(
-            List<Long> offsets,
-            long now,
-            boolean mayRequest,
-            ChunkScheduler.ChunkRequester requester) {
+    private DownloadState request(List<Long> offsets, long now, boolean mayRequest) {
         scheduler.expire(now);
         if (scheduler.hasNoSources()) {
             return DownloadState.ABORTED;
         }
         if (mayRequest) {
-            scheduler.request(offsets, inFlightMax(), now, requester);
+            scheduler.request(offsets, inFlightMax(), now);
         }
         return DownloadState.WAITING;
     }
@@ -141,8 +131,7 @@ final class SnapshotDownload {
         };
     }
 
-    private DownloadState requestMissingChunks(
-            long now, boolean mayRequest, ChunkScheduler.ChunkRequester requester) {
+    private DownloadState requestMissingChunks(long now, boolean mayRequest) {
         Manifest wanted = manifest;
         if (wanted == null) {
             return DownloadState.ABORTED;
@@ -154,7 +143,7 @@ final class SnapshotDownload {
             number = files.missing(number + 1);
         }
         if (!offsets.isEmpty()) {
-            return request(offsets, now, mayRequest, requester);
+            return request(offsets, now, mayRequest);
         }
         phase = DownloadPhase.VERIFYING;
         return files.finish() == Outcome.MORE ? DownloadState.BUSY : DownloadState.ABORTED;
@@ -163,7 +152,7 @@ final class SnapshotDownload {
     /**
      * Handles a response. One without a payload means that {@code from} does not have the snapshot.
      */
-    void onResponse(ServerId from, long offset, List<Payload> payloads, long now) {
+    void onResponse(ServerId from, long offset, List<Payload> payloads) {
         if (!scheduler.onResponse(offset)) {
             return;
         }
@@ -181,9 +170,7 @@ final class SnapshotDownload {
 
     private boolean acceptManifest(Bytes encoded) {
         Manifest decoded = Manifest.decode(encoded);
-        if (decoded == null
-                || decoded.index() != scheduler.snapshot.lastIncludedIndex()
-                || decoded.term() != scheduler.snapshot.lastIncludedTerm()) {
+        if (decoded == null || !scheduler.isFor(decoded.index(), decoded.term())) {
             return false;
         }
         if (phase == DownloadPhase.REQUESTING_MANIFEST) {

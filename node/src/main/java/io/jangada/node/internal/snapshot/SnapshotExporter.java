@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.CRC32C;
 
 /**
@@ -37,7 +38,7 @@ public final class SnapshotExporter {
     private final Runnable wake;
 
     /** What the driver has asked for, in order. The driver has one export at a time. */
-    private final ArrayDeque<Command> commands = new ArrayDeque<>();
+    private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
 
     private @Nullable Export export;
 
@@ -90,28 +91,19 @@ public final class SnapshotExporter {
 
     /** Takes over {@code image}, and reports {@code ExportReady} or {@code ExportFailed}. */
     public void start(Snapshot snapshot, Image image) {
-        submit(new Command(new Export(snapshot, image)));
+        commands.add(new Command(new Export(snapshot, image)));
+        wake.run();
     }
 
     /** Closes the export's image and deletes its file. */
     public void release() {
-        submit(new Command(null));
-    }
-
-    private void submit(Command command) {
-        synchronized (this) {
-            commands.add(command);
-        }
+        commands.add(new Command(null));
         wake.run();
-    }
-
-    private synchronized @Nullable Command pollCommand() {
-        return commands.poll();
     }
 
     /** Does about one chunk of work, and returns whether there was any. */
     boolean turn(long now) {
-        Command command = pollCommand();
+        Command command = commands.poll();
         if (command != null) {
             discard();
             export = command.next();
@@ -260,7 +252,7 @@ public final class SnapshotExporter {
         if (export != null) {
             export.closeImage();
         }
-        for (Command command = pollCommand(); command != null; command = pollCommand()) {
+        for (Command command = commands.poll(); command != null; command = commands.poll()) {
             if (command.next() != null) {
                 command.next().closeImage();
             }

@@ -1,10 +1,7 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.Config;
-import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.node.storage.Journal;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
@@ -14,7 +11,6 @@ import io.jangada.raft.Status;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Replaces this member's state with a snapshot: its own at the start, or a peer's when the log is
@@ -30,12 +26,8 @@ public final class SnapshotInstaller {
         LOST
     }
 
-    private final Config config;
+    private final SnapshotContext context;
     private final Raft raft;
-    private final Consumer<Input> step;
-    private final Journal journal;
-    private final SnapshotWorker worker;
-    private final Applier<?> applier;
     private final CommitDispatcher<?> commitDispatcher;
     private final LogRetention retention;
     private final SnapshotSaver saver;
@@ -52,12 +44,8 @@ public final class SnapshotInstaller {
             CommitDispatcher<?> commitDispatcher,
             LogRetention retention,
             SnapshotSaver saver) {
-        this.config = context.config();
+        this.context = context;
         this.raft = context.raft();
-        this.step = context.step();
-        this.journal = context.journal();
-        this.worker = context.worker();
-        this.applier = context.applier();
         this.commitDispatcher = commitDispatcher;
         this.retention = retention;
         this.saver = saver;
@@ -77,7 +65,7 @@ public final class SnapshotInstaller {
     public void continueWithoutState(Snapshot lost) {
         State before = state;
         state = State.ADOPTING_LOST;
-        step.accept(new Input.SnapshotReceived(lost));
+        context.step(new Input.SnapshotReceived(lost));
         if (state == State.ADOPTING_LOST) {
             state = before; // The core had nothing to restore.
         }
@@ -101,8 +89,8 @@ public final class SnapshotInstaller {
 
     public void fetch(Output.FetchSnapshot output) {
         List<ServerId> others = new ArrayList<>(output.snapshot().members().all());
-        others.remove(config.self());
-        worker.download(output.from(), output.snapshot(), others);
+        others.remove(context.config().self());
+        context.worker().download(output.from(), output.snapshot(), others);
     }
 
     /**
@@ -111,7 +99,7 @@ public final class SnapshotInstaller {
      * are soon deleted.
      */
     public void onDownloaded(Snapshot snapshot) {
-        step.accept(new Input.SnapshotReceived(snapshot));
+        context.step(new Input.SnapshotReceived(snapshot));
         long index = snapshot.lastIncludedIndex();
         if (neededIndex > 0
                 && index >= neededIndex
@@ -128,7 +116,7 @@ public final class SnapshotInstaller {
             if (unregisteredIndex > status.snapshotIndex()
                     && unregisteredIndex >= status.firstLogIndex() - 1) {
                 saver.onSuperseded();
-                step.accept(new Input.SnapshotTaken(unregisteredIndex));
+                context.step(new Input.SnapshotTaken(unregisteredIndex));
             }
             unregisteredIndex = 0;
         }
@@ -144,7 +132,8 @@ public final class SnapshotInstaller {
         }
         long write = output.write();
         if (write > 0) {
-            journal.reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+            context.journal()
+                    .reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         }
         restoreState(snapshot);
     }
@@ -160,8 +149,9 @@ public final class SnapshotInstaller {
 
     /** Restores the state machine from a snapshot on disk. */
     private void load(Snapshot snapshot) {
-        SnapshotChunkQueue chunks = new SnapshotChunkQueue(snapshot, applier::wake, worker::wake);
-        applier.restore(chunks);
-        worker.restore(chunks);
+        SnapshotChunkQueue chunks =
+                new SnapshotChunkQueue(snapshot, context.applier()::wake, context.worker()::wake);
+        context.applier().restore(chunks);
+        context.worker().restore(chunks);
     }
 }

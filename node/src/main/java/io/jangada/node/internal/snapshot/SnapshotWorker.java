@@ -60,18 +60,20 @@ public final class SnapshotWorker implements Part {
 
     private sealed interface Task {}
 
+    private sealed interface Droppable extends Task {}
+
     private record WriteTask(Snapshot snapshot, Bytes members, Image image, boolean checkpoint)
             implements Task {}
 
     private record DownloadTask(ServerId leader, Snapshot snapshot, List<ServerId> others)
-            implements Task {}
+            implements Droppable {}
 
-    private record ChunkRequest(ServerId from, Message.FetchSnapshot onChunkRequest)
-            implements Task {}
+    private record ChunkRequest(ServerId from, Message.FetchSnapshot request)
+            implements Droppable {}
 
     private record ChunkResponse(
             ServerId from, Message.SnapshotChunk response, List<Payload> payloads)
-            implements Task {}
+            implements Droppable {}
 
     private record RestoreTask(SnapshotChunkQueue chunks) implements Task {}
 
@@ -91,7 +93,11 @@ public final class SnapshotWorker implements Part {
     private final RateLimiter downloadLimiter = new RateLimiter(DOWNLOAD_NANOS_PER_SECOND);
     private @Nullable ActiveWrite activeWrite;
     private @Nullable SnapshotDownload download;
-    private @Nullable ActiveRestore activeRestore;
+
+    /** The snapshot that is being streamed to the applier. */
+    private @Nullable SnapshotChunkQueue activeRestore;
+
+    private int nextRestoredChunk;
 
     /**
      * Restores that wait for the previous one to finish, because the state machine takes them in
@@ -163,16 +169,6 @@ public final class SnapshotWorker implements Part {
         }
     }
 
-    /** A snapshot that is being streamed to the applier. */
-    private static final class ActiveRestore {
-        final SnapshotChunkQueue chunks;
-        int nextChunk;
-
-        ActiveRestore(SnapshotChunkQueue chunks) {
-            this.chunks = chunks;
-        }
-    }
-
     /** Converts a manifest to the Raft core's description of a snapshot. */
     public static Snapshot toSnapshot(Manifest manifest) {
         return new Snapshot(manifest.index(), manifest.term(), Payload.members(manifest.members()));
@@ -185,7 +181,7 @@ public final class SnapshotWorker implements Part {
      * progress.
      */
     public void write(Snapshot snapshot, Bytes members, Image image, boolean checkpoint) {
-        submit(new WriteTask(snapshot, members, image, checkpoint), false);
+        submit(new WriteTask(snapshot, members, image, checkpoint));
     }
 
     /** Null unless the state machine is durable. */
@@ -206,21 +202,21 @@ public final class SnapshotWorker implements Part {
      * Downloads a snapshot, trying {@code others} before the leader. A repeated call is harmless.
      */
     public void download(ServerId leader, Snapshot snapshot, List<ServerId> others) {
-        submit(new DownloadTask(leader, snapshot, others), true);
+        submit(new DownloadTask(leader, snapshot, others));
     }
 
     public void onChunkRequest(ServerId from, Message.FetchSnapshot request) {
-        submit(new ChunkRequest(from, request), true);
+        submit(new ChunkRequest(from, request));
     }
 
     public void onChunkResponse(
             ServerId from, Message.SnapshotChunk chunk, List<Payload> payloads) {
-        submit(new ChunkResponse(from, chunk, payloads), true);
+        submit(new ChunkResponse(from, chunk, payloads));
     }
 
     /** Streams the snapshot that the given queue names into that queue. */
     public void restore(SnapshotChunkQueue chunks) {
-        submit(new RestoreTask(chunks), false);
+        submit(new RestoreTask(chunks));
     }
 
     /** While disk space is low, superseded snapshots are deleted without waiting for the next. */
@@ -253,7 +249,8 @@ public final class SnapshotWorker implements Part {
         return newestBytes;
     }
 
-    private void submit(Task task, boolean mayBeDropped) {
+    private void submit(Task task) {
+        boolean mayBeDropped = task instanceof Droppable;
         synchronized (this) {
             if (mayBeDropped && droppableTasks >= DROPPABLE_TASKS_MAX) {
                 return;
@@ -306,9 +303,7 @@ public final class SnapshotWorker implements Part {
 
     private synchronized @Nullable Task pollTask() {
         Task task = tasks.poll();
-        if (task instanceof DownloadTask
-                || task instanceof ChunkRequest
-                || task instanceof ChunkResponse) {
+        if (task instanceof Droppable) {
             droppableTasks--;
         }
         return task;
@@ -331,8 +326,9 @@ public final class SnapshotWorker implements Part {
             case RestoreTask(var chunks) -> queuedRestores.add(chunks);
             case null -> {}
         }
-        if (activeRestore == null && !queuedRestores.isEmpty()) {
-            activeRestore = new ActiveRestore(queuedRestores.remove());
+        if (activeRestore == null) {
+            activeRestore = queuedRestores.poll();
+            nextRestoredChunk = 0;
         }
         pinSnapshotsInUse();
         boolean wrote = activeWrite != null && continueWrite(activeWrite, now);
@@ -455,7 +451,9 @@ public final class SnapshotWorker implements Part {
             inbox.report(new DriverInbox.SnapshotDownloaded(wanted));
             return;
         }
-        if (download != null && download.scheduler.isFor(wanted)) {
+        if (download != null
+                && download.scheduler.isFor(
+                        wanted.lastIncludedIndex(), wanted.lastIncludedTerm())) {
             download.scheduler.onOffered(fetch.leader);
             return;
         }
@@ -472,24 +470,16 @@ public final class SnapshotWorker implements Part {
             return;
         }
         abortWrite();
-        download =
-                new SnapshotDownload(
-                        files,
-                        new ChunkScheduler(
-                                wanted, fetch.leader, fetch.others, policy.fetchTimeout(), now),
-                        exporter != null);
+        var scheduler =
+                new ChunkScheduler(
+                        wanted, fetch.leader, fetch.others, policy.fetchTimeout(), inbox, now);
+        download = new SnapshotDownload(files, scheduler, exporter != null);
     }
 
     private boolean continueDownload(SnapshotDownload current, long now) {
-        SnapshotDownload.DownloadState state =
-                current.advance(
-                        now,
-                        // A durable state may be so large that the follower must not fall further
-                        // behind.
-                        downloadLimiter.refillAndCheck(now) || exporter != null,
-                        (source, request) ->
-                                inbox.report(
-                                        new DriverInbox.SendRequested(source, request, List.of())));
+        // A durable state may be so large that the follower must not fall further behind.
+        boolean mayRequest = downloadLimiter.refillAndCheck(now) || exporter != null;
+        SnapshotDownload.DownloadState state = current.advance(now, mayRequest);
         switch (state) {
             case BUSY, WAITING -> {}
             case DONE -> {
@@ -510,8 +500,10 @@ public final class SnapshotWorker implements Part {
 
     private void storeChunk(
             ServerId from, Message.SnapshotChunk response, List<Payload> payloads, long now) {
-        if (download != null && download.isFor(response)) {
-            download.onResponse(from, response.offset(), payloads, now);
+        if (download != null
+                && download.scheduler.isFor(
+                        response.lastIncludedIndex(), response.lastIncludedTerm())) {
+            download.onResponse(from, response.offset(), payloads);
             downloadLimiter.consume(clock.now() - now);
         }
     }
@@ -597,30 +589,30 @@ public final class SnapshotWorker implements Part {
      */
     private void pinSnapshotsInUse() {
         if (activeRestore != null) {
-            files.keep(activeRestore.chunks.snapshot().lastIncludedIndex());
+            files.keep(activeRestore.index());
         }
         for (SnapshotChunkQueue chunks : queuedRestores) {
-            files.keep(chunks.snapshot().lastIncludedIndex());
+            files.keep(chunks.index());
         }
     }
 
-    private boolean continueRestore(ActiveRestore restore) {
-        if (!restore.chunks.hasRoom()) {
+    private boolean continueRestore(SnapshotChunkQueue chunks) {
+        if (!chunks.hasRoom()) {
             return false;
         }
-        long index = restore.chunks.snapshot().lastIncludedIndex();
-        long term = restore.chunks.snapshot().lastIncludedTerm();
+        long index = chunks.index();
+        long term = chunks.snapshot().lastIncludedTerm();
         Manifest manifest = files.manifest(index, term);
-        if (restore.chunks.isRestSkipped()
-                || (manifest != null && restore.nextChunk == manifest.chunks())) {
-            restore.chunks.end();
+        if (chunks.isRestSkipped()
+                || (manifest != null && nextRestoredChunk == manifest.chunks())) {
+            chunks.end();
             activeRestore = null;
             return true;
         }
-        switch (files.chunk(index, term, restore.nextChunk)) {
+        switch (files.chunk(index, term, nextRestoredChunk)) {
             case Snapshots.Chunk.Contents(var bytes) -> {
-                restore.nextChunk++;
-                restore.chunks.put(bytes);
+                nextRestoredChunk++;
+                chunks.put(bytes);
             }
             case Snapshots.Chunk.Damaged(var where) -> fail(where);
             case Snapshots.Chunk.Gone() ->

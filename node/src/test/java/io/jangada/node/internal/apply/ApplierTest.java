@@ -59,9 +59,8 @@ class ApplierTest {
                 SELF,
                 BOOT,
                 inbox,
-                new SnapshotTrigger(POLICY),
                 new SnapshotGuard(inbox, () -> {}),
-                new NodeState(VersionSupport.DEFAULT),
+                new NodeState(VersionSupport.DEFAULT, POLICY),
                 () -> machine.sum * nanosPerUnit,
                 TURN_NANOS_MAX,
                 () -> {});
@@ -96,7 +95,8 @@ class ApplierTest {
 
     @Test
     void readWaitsUntilItsIndexIsApplied() {
-        CompletableFuture<ReadOutcome> read = reads.offer(ReadMode.READ_INDEX);
+        CompletableFuture<ReadOutcome> read =
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
         applier.read(2, reads.take(0).getFirst());
         applier.apply(1, List.of(Payload.NO_OP), _ -> 1);
         applier.turn();
@@ -111,9 +111,10 @@ class ApplierTest {
     @Test
     void deliversResultsBeforeASlowBacklogIsApplied() {
         nanosPerUnit = TURN_NANOS_MAX / 2;
-        var first = new PendingProposals.PendingProposal<Long>(Bytes.utf8("1"), 100);
+        var first = new PendingProposals.PendingProposal<Long>(Bytes.utf8("1"), 100, false, null);
         assertThat(proposals.offer(first)).isNull();
-        CompletableFuture<ReadOutcome> read = reads.offer(ReadMode.READ_INDEX);
+        CompletableFuture<ReadOutcome> read =
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
         applier.read(1, reads.take(0).getFirst());
         applier.apply(
                 1,
@@ -168,7 +169,8 @@ class ApplierTest {
     }
 
     private CompletableFuture<ReadOutcome> readDirect(long readIndex) {
-        CompletableFuture<ReadOutcome> read = reads.offerDirect(ReadMode.READ_INDEX);
+        CompletableFuture<ReadOutcome> read =
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.DIRECT);
         applier.read(readIndex, reads.take(0).getFirst());
         return read;
     }
@@ -176,7 +178,7 @@ class ApplierTest {
     @Test
     void completesProposalOnlyForMatchingProposalId() {
         PendingProposals.PendingProposal<Long> pending =
-                new PendingProposals.PendingProposal<>(Bytes.utf8("5"), 100);
+                new PendingProposals.PendingProposal<>(Bytes.utf8("5"), 100, false, null);
         assertThat(proposals.offer(pending)).isNull();
         Payload other =
                 EntryCodec.encode(
@@ -312,7 +314,8 @@ class ApplierTest {
         applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3)), _ -> 1);
         applier.turn();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
-        CompletableFuture<ReadOutcome> read = reads.offer(ReadMode.READ_INDEX);
+        CompletableFuture<ReadOutcome> read =
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
         applier.read(9, reads.take(0).getFirst());
         SnapshotChunkQueue chunks = chunkQueue(9);
         applier.restore(chunks);
@@ -347,9 +350,9 @@ class ApplierTest {
     @Test
     void proposalCoveredBySnapshotEndsAsUnknownAndIsNotResent() {
         PendingProposals.PendingProposal<Long> inside =
-                new PendingProposals.PendingProposal<>(Bytes.utf8("1"), 100);
+                new PendingProposals.PendingProposal<>(Bytes.utf8("1"), 100, false, null);
         PendingProposals.PendingProposal<Long> behind =
-                new PendingProposals.PendingProposal<>(Bytes.utf8("2"), 100);
+                new PendingProposals.PendingProposal<>(Bytes.utf8("2"), 100, false, null);
         assertThat(proposals.offer(inside)).isNull();
         assertThat(proposals.offer(behind)).isNull();
         inside.everSent = true;

@@ -179,9 +179,7 @@ final class FragmentAssemblerTest {
         assertThat(add(ID, 0, 1)).isNull();
         Image envelope =
                 SnapshotEnvelope.wrap(
-                        new SnapshotTrigger(SnapshotPolicy.DEFAULT),
-                        new DeduplicationTable(),
-                        new NodeState(VersionSupport.DEFAULT),
+                        new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT),
                         Image.of(Bytes.utf8("state")));
         List<String> states = new ArrayList<>();
         Loader restorer = Loader.ofMember(Loader.whole(state -> states.add(state.text())));

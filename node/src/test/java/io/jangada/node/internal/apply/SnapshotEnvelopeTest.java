@@ -34,10 +34,9 @@ class SnapshotEnvelopeTest {
                     + "0000000000000002";
     private static final String BODY = "ff";
 
-    private final SnapshotTrigger trigger = new SnapshotTrigger(SnapshotPolicy.DEFAULT);
-    private final NodeState state = new NodeState(VersionSupport.of("0.5.0", 2));
+    private final NodeState state =
+            new NodeState(VersionSupport.of("0.5.0", 2), SnapshotPolicy.DEFAULT);
     private final List<Bytes> bodies = new ArrayList<>();
-    private DeduplicationTable table = new DeduplicationTable();
 
     private static String envelope(String header) {
         return HexFormat.of().toHexDigits(header.length() / 2) + header + BODY;
@@ -46,7 +45,7 @@ class SnapshotEnvelopeTest {
     private String write() {
         StringBuilder hex = new StringBuilder();
         Image body = Image.of(Bytes.owned(HexFormat.of().parseHex(BODY)));
-        try (Image image = SnapshotEnvelope.wrap(trigger, table, state, body)) {
+        try (Image image = SnapshotEnvelope.wrap(state, body)) {
             for (Bytes chunk = image.next(); chunk != null; chunk = image.next()) {
                 for (ByteBuffer bytes = chunk.buffer(); bytes.hasRemaining(); ) {
                     hex.append(HexFormat.of().toHexDigits(bytes.get()));
@@ -58,9 +57,7 @@ class SnapshotEnvelopeTest {
 
     /** Restores one byte at a time, so that every chunk boundary occurs. */
     private void restore(String hex) {
-        Loader loader =
-                SnapshotEnvelope.unwrap(
-                        Loader.whole(bodies::add), trigger, state, read -> table = read);
+        Loader loader = SnapshotEnvelope.unwrap(state, version -> Loader.whole(bodies::add));
         for (byte each : HexFormat.of().parseHex(hex)) {
             loader.take(Bytes.owned(new byte[] {each}));
         }
@@ -82,9 +79,9 @@ class SnapshotEnvelopeTest {
     void writesSectionsAfterRaise() {
         restore(envelope("01" + COUNTERS + ROW));
         Members both = Members.of(new ServerId(1), new ServerId(2));
-        state.apply(new NodeCommand.RaiseVersion(2, both.all()), table);
+        state.apply(new NodeCommand.RaiseVersion(2, both.all()));
         state.onConfiguration(Members.of(new ServerId(1)));
-        state.apply(new NodeCommand.RaiseVersion(2, both.all()), table);
+        state.apply(new NodeCommand.RaiseVersion(2, both.all()));
         assertThat(write())
                 .isEqualTo(envelope("0200000002" + COUNTERS + TABLE_SECTION + REMOVED_SECTION));
     }

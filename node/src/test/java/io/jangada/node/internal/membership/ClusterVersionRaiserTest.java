@@ -3,6 +3,7 @@ package io.jangada.node.internal.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Config;
+import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.wire.EntryCodec;
@@ -31,7 +32,7 @@ class ClusterVersionRaiserTest {
     private static final long ATTEMPT_NANOS = 100;
 
     private Set<ServerId> absent = Set.of();
-    private final NodeState state = new NodeState(NEW);
+    private final NodeState state = new NodeState(NEW, SnapshotPolicy.DEFAULT);
     private final VersionTracker versions =
             new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), state);
     private final ClusterVersionRaiser raiser =

@@ -29,7 +29,8 @@ class PendingProposalsTest {
         for (int i = 0; i < 4; i++) {
             offer(1, 10);
         }
-        assertThat(proposals.offer(new PendingProposal<>(Bytes.EMPTY, 10))).isEqualTo(Reason.BUSY);
+        assertThat(proposals.offer(new PendingProposal<>(Bytes.EMPTY, 10, false, null)))
+                .isEqualTo(Reason.BUSY);
         assertThat(proposals.failedCount()).isEqualTo(1);
     }
 
@@ -150,6 +151,6 @@ class PendingProposalsTest {
     }
 
     private static PendingProposal<String> pending(int bytes, long deadline) {
-        return new PendingProposal<>(Bytes.owned(new byte[bytes]), deadline);
+        return new PendingProposal<>(Bytes.owned(new byte[bytes]), deadline, false, null);
     }
 }

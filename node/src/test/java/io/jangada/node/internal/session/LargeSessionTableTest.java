@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.internal.apply.DeduplicationTable;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
-import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
@@ -22,7 +19,6 @@ import java.util.Random;
 
 /** A full session table passes through a snapshot without a second copy of it in memory. */
 final class LargeSessionTableTest {
-    private final SnapshotTrigger trigger = new SnapshotTrigger(SnapshotPolicy.DEFAULT);
 
     private static NodeState filled(long seed) {
         Random random = new Random(seed);
@@ -56,12 +52,9 @@ final class LargeSessionTableTest {
         NodeState source = filled(1);
         Bytes expected = ByteQueue.join(source.sessions().encode());
         NodeState target = filled(2);
-        try (Image image =
-                SnapshotEnvelope.wrap(
-                        trigger, new DeduplicationTable(), source, Image.of(Bytes.EMPTY))) {
+        try (Image image = SnapshotEnvelope.wrap(source, Image.of(Bytes.EMPTY))) {
             source.sessions().restore(Bytes.EMPTY);
-            Loader loader =
-                    SnapshotEnvelope.unwrap(Loader.whole(body -> {}), trigger, target, table -> {});
+            Loader loader = SnapshotEnvelope.unwrap(target, version -> Loader.whole(body -> {}));
             assertThat(target.sessions().cachedBytes()).isZero();
             for (Bytes chunk = image.next(); chunk != null; chunk = image.next()) {
                 assertThat(chunk.size()).isBetween(1, 400_000);

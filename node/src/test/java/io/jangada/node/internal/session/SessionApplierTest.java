@@ -77,7 +77,7 @@ class SessionApplierTest {
 
     private final Echo machine = new Echo();
     private final SessionTable table = new SessionTable();
-    private final SessionApplier<String> applier = new SessionApplier<>(machine, table);
+    private final SessionApplier<String> applier = new SessionApplier<>(machine, table, null);
     private final SessionStats stats = applier.stats();
     private long index;
 

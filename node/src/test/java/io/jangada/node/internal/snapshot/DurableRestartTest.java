@@ -66,7 +66,9 @@ class DurableRestartTest extends DurableClusterTestBase {
         DurableCounter machine = new DurableCounter(new Counter(), new DurableCounter.Storage());
         StateMachine<Long> adapter =
                 new DurableMachineAdapter<>(
-                        machine, new Position(1, 1), new NodeState(VersionSupport.DEFAULT));
+                        machine,
+                        new Position(1, 1),
+                        new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT));
 
         assertThat(trigger.recordEntry(31 << 20, adapter)).isFalse();
         assertThat(trigger.recordEntry(1 << 20, adapter)).isTrue();

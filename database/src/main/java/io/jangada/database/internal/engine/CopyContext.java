@@ -1,0 +1,32 @@
+package io.jangada.database.internal.engine;
+
+import io.jangada.database.Database;
+import io.jangada.kv.Store;
+import io.jangada.kv.engine.EngineDirectory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * What a database provides for a {@link StoreCopy} of its store.
+ *
+ * @param forwardCommands names the copy that receives the commands of the database from now on
+ * @param stepBytes the work of one step
+ */
+public record CopyContext(
+        Database database,
+        Consumer<@Nullable StoreCopy> forwardCommands,
+        EngineDirectory directory,
+        long cacheBytes,
+        LongSupplier usableBytes,
+        int stepBytes) {
+    public Store store() {
+        return database.store();
+    }
+
+    public boolean hasRoomFor(long bytes) {
+        return usableBytes.getAsLong() >= bytes;
+    }
+}
