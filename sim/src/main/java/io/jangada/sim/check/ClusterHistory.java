@@ -40,6 +40,11 @@ final class ClusterHistory {
     /** The snapshots that were taken, by their last included index. */
     final TreeMap<Long, SnapshotDigest> snapshots = new TreeMap<>();
 
+    /** Returns the highest index that was committed in {@code term} or before. */
+    long committedByTerm(long term) {
+        return lastCommittedInTerm.headMap(term, true).values().stream().reduce(0L, Math::max);
+    }
+
     static long digest(long before, long term, long content) {
         return mix(mix(before ^ term * 0x9e37_79b9_7f4a_7c15L) ^ content);
     }

@@ -18,17 +18,13 @@ import java.util.stream.Collectors;
  * majority (Raft paper §5.4.2), or to one that a snapshot proves committed.
  */
 final class CommitLegality extends Invariant {
-    CommitLegality() {
-        super("I8");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
-        if (!(output instanceof Output.Commit(long commit)) || !commitsAsLeader(server, input)) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
+        if (!(output instanceof Output.Commit(long commit)) || !commitsAsLeader(server)) {
             return null;
         }
-        if (input instanceof Input.SnapshotReceived) {
+        if (server.input instanceof Input.SnapshotReceived) {
             return cluster.history().committed.matchesUpTo(server.log, commit)
                     ? null
                     : "%s took entry %d for committed, which no leader has committed"
@@ -55,10 +51,10 @@ final class CommitLegality extends Invariant {
      * Returns whether the server commits as a leader, even one that steps down at the end of the
      * step. It does not if it learns the commit index from another leader.
      */
-    private static boolean commitsAsLeader(ShadowMember server, @Nullable Input input) {
+    private static boolean commitsAsLeader(ShadowMember server) {
         return server.previousStatus != null
                 && server.previousStatus.role() == Standing.LEADER
-                && !(input instanceof Input.Receive(var from, Message.AppendEntries ignored))
-                && !(input instanceof Input.Receive(var unusedFrom, Message.Heartbeat heartbeat));
+                && !server.receives(Message.AppendEntries.class)
+                && !server.receives(Message.Heartbeat.class);
     }
 }

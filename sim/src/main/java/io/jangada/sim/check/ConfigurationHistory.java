@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ final class ConfigurationHistory {
 
     /** Returns the latest configuration in {@code log} at or before {@code index}. */
     Members latestAt(DigestLog log, long index) {
-        Members latest = all.isEmpty() ? null : latest(log, index);
+        Members latest = all.isEmpty() ? null : configurationAt(log, latestIndexAt(log, index));
         return latest == null ? first : latest;
     }
 
@@ -44,7 +45,7 @@ final class ConfigurationHistory {
      */
     long latestIndexAt(DigestLog log, long index) {
         for (long at : all.headMap(index, true).descendingKeySet()) {
-            if (at <= log.last() && hasConfigurationAt(at, log)) {
+            if (at <= log.last() && configurationAt(log, at) != null) {
                 return at;
             }
         }
@@ -64,15 +65,9 @@ final class ConfigurationHistory {
         return false;
     }
 
-    private boolean hasConfigurationAt(long at, DigestLog log) {
-        Map<Long, Members> terms = all.get(at);
-        return terms != null && terms.containsKey(log.term(at));
-    }
-
-    private @Nullable Members latest(DigestLog log, long index) {
-        long at = latestIndexAt(log, index);
-        Map<Long, Members> terms = at == 0 ? null : all.get(at);
-        return terms == null ? null : terms.get(log.term(at));
+    private @Nullable Members configurationAt(DigestLog log, long index) {
+        Map<Long, Members> terms = all.get(index);
+        return terms == null ? null : terms.get(log.term(index));
     }
 
     /**
@@ -80,12 +75,11 @@ final class ConfigurationHistory {
      * configuration. This follows the Raft thesis and is independent of the core's code on purpose.
      */
     static boolean isQuorum(Members members, Predicate<ServerId> agrees) {
-        return isMajority(List.copyOf(members.voters()), agrees)
-                && (members.outgoing().isEmpty()
-                        || isMajority(List.copyOf(members.outgoing()), agrees));
+        return isMajority(members.voters(), agrees)
+                && (members.outgoing().isEmpty() || isMajority(members.outgoing(), agrees));
     }
 
-    private static boolean isMajority(List<ServerId> voters, Predicate<ServerId> agrees) {
+    private static boolean isMajority(Set<ServerId> voters, Predicate<ServerId> agrees) {
         return voters.stream().filter(agrees).count() >= voters.size() / 2 + 1;
     }
 

@@ -1,7 +1,6 @@
 package io.jangada.sim.check;
 
 import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 
@@ -12,13 +11,9 @@ import org.jspecify.annotations.Nullable;
  * after any crash.
  */
 final class DurableAcknowledgements extends Invariant {
-    DurableAcknowledgements() {
-        super("I9");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (!(output instanceof Output.Send(var to, var message))) {
             return null;
         }

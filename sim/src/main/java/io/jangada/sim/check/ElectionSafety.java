@@ -12,10 +12,6 @@ import java.util.TreeMap;
 final class ElectionSafety extends Invariant {
     private final TreeMap<Long, ServerId> leaders = new TreeMap<>();
 
-    ElectionSafety() {
-        super("I1");
-    }
-
     @Override
     @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
         if (now.role() != Standing.LEADER || server.leads(now.currentTerm())) {

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * every compacted entry, and only committed entries.
  */
 final class IndexOrder extends Invariant {
-    IndexOrder() {
-        super("I7");
-    }
 
     @Override
     @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {

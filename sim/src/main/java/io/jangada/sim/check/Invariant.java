@@ -3,9 +3,9 @@ package io.jangada.sim.check;
 import io.jangada.node.Frame;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Status;
+import io.jangada.sim.check.ClusterHistory.SnapshotDigest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +22,7 @@ abstract class Invariant {
             Collection<ShadowMember> members,
             ConfigurationHistory configurations) {}
 
-    private final String id;
     private long comparisons;
-
-    Invariant(String id) {
-        this.id = id;
-    }
-
-    final String id() {
-        return id;
-    }
 
     /** Counts an event that could have violated this invariant, and that it has examined. */
     final void countComparison() {
@@ -44,10 +35,8 @@ abstract class Invariant {
 
     /**
      * Called for each output of the core of {@code server}, before the shadow reflects that output.
-     * {@code input} is null in a step of a repair.
      */
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         return null;
     }
 
@@ -78,10 +67,7 @@ abstract class Invariant {
      * end.
      */
     @Nullable String onSnapshotTaken(
-            ClusterView cluster,
-            ShadowMember server,
-            long index,
-            ClusterHistory.SnapshotDigest snapshot) {
+            ClusterView cluster, ShadowMember server, long index, SnapshotDigest snapshot) {
         return null;
     }
 
@@ -90,10 +76,7 @@ abstract class Invariant {
      * index}.
      */
     @Nullable String onSnapshotRestored(
-            ClusterView cluster,
-            ShadowMember server,
-            long index,
-            ClusterHistory.SnapshotDigest snapshot) {
+            ClusterView cluster, ShadowMember server, long index, SnapshotDigest snapshot) {
         return null;
     }
 

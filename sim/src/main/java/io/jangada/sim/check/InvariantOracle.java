@@ -14,6 +14,8 @@ import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.sim.check.ClusterHistory.EntryDigest;
+import io.jangada.sim.check.ClusterHistory.SnapshotDigest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,30 +32,33 @@ import java.util.stream.Stream;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class InvariantOracle {
+    /** An invariant with its id in {@code docs/rules.md}. */
+    private record Rule(String id, Invariant invariant) {}
+
     private final ClusterHistory history = new ClusterHistory();
     private final TreeMap<ServerId, ShadowMember> shadows = new TreeMap<>();
     private final TreeMap<ServerId, Long> restoredCommits = new TreeMap<>();
     private final ConfigurationHistory configurations;
     private final Invariant.ClusterView cluster;
     private final LogMatching logMatching = new LogMatching();
-    private final List<Invariant> invariants =
+    private final List<Rule> rules =
             List.of(
-                    new ElectionSafety(),
-                    new LeaderAppendOnly(),
-                    logMatching,
-                    new LeaderCompleteness(),
-                    new MonotonicState(),
-                    new IndexOrder(),
-                    new CommitLegality(),
-                    new StateMachineSafety(),
-                    new DurableAcknowledgements(),
-                    new SingleVotePerTerm(),
-                    new MembershipChangeSafety(),
-                    new ReadIndexSafety(),
-                    new NoCommittedTruncation(),
-                    new StateMachineAgreement(),
-                    new SnapshotConsistency(),
-                    new PayloadIntegrity());
+                    new Rule("I1", new ElectionSafety()),
+                    new Rule("I2", new LeaderAppendOnly()),
+                    new Rule("I3", logMatching),
+                    new Rule("I4", new LeaderCompleteness()),
+                    new Rule("I6", new MonotonicState()),
+                    new Rule("I7", new IndexOrder()),
+                    new Rule("I8", new CommitLegality()),
+                    new Rule("I5", new StateMachineSafety()),
+                    new Rule("I9", new DurableAcknowledgements()),
+                    new Rule("I10", new SingleVotePerTerm()),
+                    new Rule("I14", new MembershipChangeSafety()),
+                    new Rule("I18", new ReadIndexSafety()),
+                    new Rule("I11", new NoCommittedTruncation()),
+                    new Rule("I12", new StateMachineAgreement()),
+                    new Rule("I13", new SnapshotConsistency()),
+                    new Rule("I20", new PayloadIntegrity()));
     private @Nullable Violation violation;
     private long checks;
 
@@ -85,8 +90,8 @@ public final class InvariantOracle {
      */
     public List<Long> safetyComparisons() {
         return Stream.of("I1", "I2", "I3", "I4", "I5")
-                .flatMap(id -> invariants.stream().filter(each -> each.id().equals(id)))
-                .map(Invariant::comparisons)
+                .flatMap(id -> rules.stream().filter(each -> each.id().equals(id)))
+                .map(rule -> rule.invariant().comparisons())
                 .toList();
     }
 
@@ -110,11 +115,11 @@ public final class InvariantOracle {
     }
 
     private void check(Function<Invariant, @Nullable String> hook) {
-        for (Invariant invariant : invariants) {
+        for (Rule rule : rules) {
             checks++;
-            String sentence = hook.apply(invariant);
+            String sentence = hook.apply(rule.invariant());
             if (sentence != null) {
-                report(invariant.id(), sentence);
+                report(rule.id(), sentence);
             }
         }
     }
@@ -215,20 +220,20 @@ public final class InvariantOracle {
             @Nullable Input input,
             List<Payload> payloads,
             List<Output> outputs) {
+        server.input = input;
         server.deposed = now.role() != Standing.LEADER;
         for (Output output : outputs) {
-            check(invariant -> invariant.onOutput(cluster, server, input, output));
-            recordOutput(server, input, payloads, output);
+            check(invariant -> invariant.onOutput(cluster, server, output));
+            recordOutput(server, payloads, output);
         }
         check(invariant -> invariant.onStep(cluster, server, now));
         server.previousStatus = now;
     }
 
-    private void recordOutput(
-            ShadowMember server, @Nullable Input input, List<Payload> payloads, Output output) {
+    private void recordOutput(ShadowMember server, List<Payload> payloads, Output output) {
         switch (output) {
             case Output.SaveHardState(var hardState) -> server.pendingHardStates.add(hardState);
-            case Output.Append append -> append(server, input, payloads, append);
+            case Output.Append append -> append(server, payloads, append);
             case Output.Restore restore -> {
                 restore(server, restore);
                 server.commitIndex = restore.snapshot().lastIncludedIndex();
@@ -267,14 +272,10 @@ public final class InvariantOracle {
         server.restore(restore.write(), history.committed, index);
     }
 
-    private void append(
-            ShadowMember server,
-            @Nullable Input input,
-            List<Payload> payloads,
-            Output.Append append) {
+    private void append(ShadowMember server, List<Payload> payloads, Output.Append append) {
         Entries entries = append.entries();
         long first = entries.first();
-        List<Payload> bytes = appendedPayloads(append, input, payloads);
+        List<Payload> bytes = appendedPayloads(append, server.input, payloads);
         long[] terms = new long[entries.count()];
         long[] digests = new long[entries.count()];
         long digest = server.log.digest(first - 1);
@@ -283,8 +284,7 @@ public final class InvariantOracle {
             long content = ClusterHistory.contentDigest(bytes.get(i));
             digest = ClusterHistory.digest(digest, terms[i], content);
             digests[i] = digest;
-            ClusterHistory.EntryDigest seen =
-                    new ClusterHistory.EntryDigest(terms[i], digest, content);
+            EntryDigest seen = new EntryDigest(terms[i], digest, content);
             String sentence = logMatching.checkEntry(history, server, first + i, seen);
             if (sentence != null) {
                 report("I3", sentence);
@@ -342,14 +342,14 @@ public final class InvariantOracle {
      */
     public void snapshotTaken(ServerId id, long index, long state, long bytes) {
         ShadowMember server = shadow(id);
-        ClusterHistory.SnapshotDigest snapshot = new ClusterHistory.SnapshotDigest(state, bytes);
+        SnapshotDigest snapshot = new SnapshotDigest(state, bytes);
         check(invariant -> invariant.onSnapshotTaken(cluster, server, index, snapshot));
     }
 
     /** Checks a snapshot from which {@code id} has restored its state machine. */
     public void snapshotRestored(ServerId id, long index, long state, long bytes) {
         ShadowMember server = shadow(id);
-        ClusterHistory.SnapshotDigest snapshot = new ClusterHistory.SnapshotDigest(state, bytes);
+        SnapshotDigest snapshot = new SnapshotDigest(state, bytes);
         check(invariant -> invariant.onSnapshotRestored(cluster, server, index, snapshot));
         server.appliedIndex = index;
     }
@@ -407,7 +407,7 @@ public final class InvariantOracle {
             found.put(index, history.committed.term(index), history.committed.digest(index));
         }
         for (long index = log.first(); index <= log.last(); index++) {
-            ClusterHistory.EntryDigest known = history.entry(index, log.term(index));
+            EntryDigest known = history.entry(index, log.term(index));
             found.put(index, log.term(index), known == null ? 0 : known.digest());
         }
         check(invariant -> invariant.onRecovery(cluster, server, hardState, found));

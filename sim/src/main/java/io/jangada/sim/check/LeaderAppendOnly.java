@@ -1,19 +1,14 @@
 package io.jangada.sim.check;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 
 import org.jspecify.annotations.Nullable;
 
 /** I2: a leader never truncates its own log (Raft paper, figure 3). */
 final class LeaderAppendOnly extends Invariant {
-    LeaderAppendOnly() {
-        super("I2");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (!(output instanceof Output.Append append) || !server.leads()) {
             return null;
         }

@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * figure 3). A candidate that counts its votes late may lack entries that a later term committed.
  */
 final class LeaderCompleteness extends Invariant {
-    LeaderCompleteness() {
-        super("I4");
-    }
 
     @Override
     @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {
@@ -21,14 +18,7 @@ final class LeaderCompleteness extends Invariant {
         }
         countComparison();
         DigestLog committed = cluster.history().committed;
-        long required =
-                cluster
-                        .history()
-                        .lastCommittedInTerm
-                        .headMap(now.currentTerm(), true)
-                        .values()
-                        .stream()
-                        .reduce(0L, Math::max);
+        long required = cluster.history().committedByTerm(now.currentTerm());
         return server.log.matchesUpTo(committed, required)
                 ? null
                 : "%s was elected leader of term %d without committed entry %d of term %d"

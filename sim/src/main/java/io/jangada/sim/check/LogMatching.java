@@ -1,10 +1,10 @@
 package io.jangada.sim.check;
 
 import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.check.ClusterHistory.EntryDigest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +14,9 @@ import org.jspecify.annotations.Nullable;
  * history.
  */
 final class LogMatching extends Invariant {
-    LogMatching() {
-        super("I3");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         return switch (output) {
             case Output.Append append ->
                     append.entries().first() - 1 > server.log.last()
@@ -54,10 +50,7 @@ final class LogMatching extends Invariant {
      * Checks that {@code seen} has the same digest as every other entry with its index and term.
      */
     @Nullable String checkEntry(
-            ClusterHistory ledger,
-            ShadowMember server,
-            long index,
-            ClusterHistory.EntryDigest seen) {
+            ClusterHistory ledger, ShadowMember server, long index, EntryDigest seen) {
         countComparison();
         return ledger.recordIfAbsent(index, seen).equals(seen)
                 ? null

@@ -1,6 +1,5 @@
 package io.jangada.sim.check;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
@@ -17,16 +16,12 @@ import org.jspecify.annotations.Nullable;
  * it knows to be committed, or in a later one (Raft thesis §4.2.2).
  */
 final class MembershipChangeSafety extends Invariant {
-    MembershipChangeSafety() {
-        super("I14");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (!(output instanceof Output.Append append)
                 || append.entries().configurations().isEmpty()
-                || input instanceof Input.Receive(var from, Message.AppendEntries ignored)) {
+                || server.receives(Message.AppendEntries.class)) {
             return null;
         }
         long term = append.entries().term(append.entries().first());

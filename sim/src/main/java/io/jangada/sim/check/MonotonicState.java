@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * term and vote survive a restart.
  */
 final class MonotonicState extends Invariant {
-    MonotonicState() {
-        super("I6");
-    }
 
     @Override
     @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {

@@ -1,6 +1,5 @@
 package io.jangada.sim.check;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Snapshot;
 
@@ -12,13 +11,9 @@ import java.util.Arrays;
  * I11: a member never truncates a committed entry, not even to replace it with an identical one.
  */
 final class NoCommittedTruncation extends Invariant {
-    NoCommittedTruncation() {
-        super("I11");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (output instanceof Output.Restore(long write, Snapshot snapshot) && write > 0) {
             return checkLogReplacement(cluster, server, snapshot.lastIncludedIndex());
         }

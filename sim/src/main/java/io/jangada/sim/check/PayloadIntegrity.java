@@ -10,52 +10,41 @@ import io.jangada.raft.Message;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+
 /**
  * I20: a member sends an entry with the payload that was first appended, so corruption never
  * spreads.
  */
 final class PayloadIntegrity extends Invariant {
-    PayloadIntegrity() {
-        super("I20");
-    }
 
     @Override
     @Nullable String onSend(ClusterView cluster, ShadowMember server, Frame frame) {
-        if (!(frame.message() instanceof Message.AppendEntries append)) {
-            return PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
-                            && repair.message() instanceof RepairMessage.EntryResponse copies
-                    ? checkCopies(cluster, server, copies)
-                    : null;
+        if (frame.message() instanceof Message.AppendEntries append) {
+            Entries entries = append.entries();
+            return check(cluster, server, entries.first(), entries::term, frame.payloads());
         }
-        Entries entries = append.entries();
-        for (int i = 0; i < entries.count(); i++) {
-            long index = entries.first() + i;
-            if (!wasAppended(cluster, index, entries.term(index), frame.payloads().get(i))) {
-                return describe(server, index, entries.term(index));
+        return PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
+                        && repair.message() instanceof RepairMessage.EntryResponse copy
+                ? check(cluster, server, copy.first(), index -> copy.entryTerm(), copy.payloads())
+                : null;
+    }
+
+    private static @Nullable String check(
+            ClusterView cluster,
+            ShadowMember server,
+            long first,
+            LongUnaryOperator terms,
+            List<Payload> payloads) {
+        for (int i = 0; i < payloads.size(); i++) {
+            long term = terms.applyAsLong(first + i);
+            ClusterHistory.EntryDigest known = cluster.history().entry(first + i, term);
+            if (known == null || known.content() != ClusterHistory.contentDigest(payloads.get(i))) {
+                return "%s sent entry %d of term %d with a payload that was never appended for it"
+                        .formatted(server, first + i, term);
             }
         }
         return null;
-    }
-
-    private static @Nullable String checkCopies(
-            ClusterView cluster, ShadowMember server, RepairMessage.EntryResponse copies) {
-        for (int i = 0; i < copies.payloads().size(); i++) {
-            long index = copies.first() + i;
-            if (!wasAppended(cluster, index, copies.entryTerm(), copies.payloads().get(i))) {
-                return describe(server, index, copies.entryTerm());
-            }
-        }
-        return null;
-    }
-
-    private static boolean wasAppended(
-            ClusterView cluster, long index, long term, Payload payload) {
-        ClusterHistory.EntryDigest known = cluster.history().entry(index, term);
-        return known != null && known.content() == ClusterHistory.contentDigest(payload);
-    }
-
-    private static String describe(ShadowMember server, long index, long term) {
-        return "%s sent entry %d of term %d with a payload that was never appended for it"
-                .formatted(server, index, term);
     }
 }

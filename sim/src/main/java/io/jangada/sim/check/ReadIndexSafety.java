@@ -1,6 +1,5 @@
 package io.jangada.sim.check;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 
 import org.jspecify.annotations.Nullable;
@@ -10,13 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Otherwise the read could miss an acknowledged write (Raft thesis §6.4).
  */
 final class ReadIndexSafety extends Invariant {
-    ReadIndexSafety() {
-        super("I18");
-    }
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (!(output instanceof Output.ReadReady(long ticket, long readIndex))) {
             return null;
         }

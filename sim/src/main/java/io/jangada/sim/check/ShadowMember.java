@@ -1,6 +1,8 @@
 package io.jangada.sim.check;
 
 import io.jangada.raft.HardState;
+import io.jangada.raft.Input;
+import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -13,10 +15,8 @@ import java.util.TreeMap;
 /**
  * The oracle's record of one member: its log, what is durable, and what it has acknowledged. The
  * record survives crashes of the member.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class ShadowMember {
+final class ShadowMember {
     /** A log write that the disk has not yet reported as durable. */
     private record PendingWrite(long write, long first, DigestLog entries) {}
 
@@ -60,11 +60,13 @@ public final class ShadowMember {
      */
     boolean deposed;
 
+    /** The input of this step, or null in a step of a repair. */
+    @Nullable Input input;
+
     /** The commit index according to the core's outputs, updated within a step. */
     long commitIndex;
 
     long appliedIndex;
-    boolean running;
 
     /**
      * For each read that waits for its read index, by ticket: the cluster's commit index when it
@@ -79,7 +81,7 @@ public final class ShadowMember {
         this.id = id;
     }
 
-    public ServerId id() {
+    ServerId id() {
         return id;
     }
 
@@ -89,6 +91,10 @@ public final class ShadowMember {
      */
     boolean leads(long term) {
         return leads() && previousStatus != null && previousStatus.currentTerm() == term;
+    }
+
+    boolean receives(Class<? extends Message> type) {
+        return input instanceof Input.Receive receive && type.isInstance(receive.message());
     }
 
     boolean leads() {
@@ -188,7 +194,6 @@ public final class ShadowMember {
     }
 
     void crashed() {
-        running = false;
         previousStatus = null;
         appliedIndex = 0;
         commitIndex = 0;
@@ -204,7 +209,6 @@ public final class ShadowMember {
             durableBeforeDamage.copyFrom(durable);
         }
         suspectFrom = firstSuspect > log.last() ? 0 : firstSuspect;
-        running = true;
         diskUnknown = false;
         pending.clear();
         pendingHardStates.clear();

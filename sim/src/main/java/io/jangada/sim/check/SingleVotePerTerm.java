@@ -1,36 +1,24 @@
 package io.jangada.sim.check;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * I10: a server votes for at most one candidate in a term, even across restarts (Raft paper §5.2).
  */
 final class SingleVotePerTerm extends Invariant {
-    private record Ballot(long term, ServerId voter, int disk) implements Comparable<Ballot> {
-        @Override
-        public int compareTo(Ballot other) {
-            int order = Long.compare(term, other.term);
-            order = order != 0 ? order : voter.compareTo(other.voter);
-            return order != 0 ? order : Integer.compare(disk, other.disk);
-        }
-    }
+    private record Ballot(long term, ServerId voter, int disk) {}
 
-    private final TreeMap<Ballot, ServerId> votes = new TreeMap<>();
-
-    SingleVotePerTerm() {
-        super("I10");
-    }
+    private final Map<Ballot, ServerId> votes = new LinkedHashMap<>();
 
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (!(output instanceof Output.Send(var to, var message))) {
             return null;
         }

@@ -1,10 +1,10 @@
 package io.jangada.sim.check;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Snapshot;
+import io.jangada.sim.check.ClusterHistory.SnapshotDigest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +13,10 @@ import org.jspecify.annotations.Nullable;
  * index, and a member that restores a snapshot is then in the state in which it was taken.
  */
 final class SnapshotConsistency extends Invariant {
-    SnapshotConsistency() {
-        super("I13");
-    }
 
     /** Checks that an offered snapshot names the term and the configuration of its last entry. */
     @Override
-    @Nullable String onOutput(
-            ClusterView cluster, ShadowMember server, @Nullable Input input, Output output) {
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
         if (!(output
                 instanceof
                 Output.Send(var to, Message.InstallSnapshot(var term, Snapshot offered)))) {
@@ -38,12 +34,8 @@ final class SnapshotConsistency extends Invariant {
 
     @Override
     @Nullable String onSnapshotTaken(
-            ClusterView cluster,
-            ShadowMember server,
-            long index,
-            ClusterHistory.SnapshotDigest snapshot) {
-        ClusterHistory.SnapshotDigest known =
-                cluster.history().snapshots.putIfAbsent(index, snapshot);
+            ClusterView cluster, ShadowMember server, long index, SnapshotDigest snapshot) {
+        SnapshotDigest known = cluster.history().snapshots.putIfAbsent(index, snapshot);
         return known == null || known.equals(snapshot)
                 ? null
                 : "the snapshot of %s at entry %d differs from that of other members"
@@ -52,15 +44,12 @@ final class SnapshotConsistency extends Invariant {
 
     @Override
     @Nullable String onSnapshotRestored(
-            ClusterView cluster,
-            ShadowMember server,
-            long index,
-            ClusterHistory.SnapshotDigest snapshot) {
+            ClusterView cluster, ShadowMember server, long index, SnapshotDigest snapshot) {
         if (index <= server.appliedIndex) {
             return "%s restored a snapshot at entry %d after it had already applied entry %d"
                     .formatted(server, index, server.appliedIndex);
         }
-        ClusterHistory.SnapshotDigest known = cluster.history().snapshots.get(index);
+        SnapshotDigest known = cluster.history().snapshots.get(index);
         return snapshot.equals(known)
                 ? null
                 : "%s restored a snapshot at entry %d that no member has taken"

@@ -11,9 +11,6 @@ import java.util.ArrayList;
  * command once and in order.
  */
 final class StateMachineAgreement extends Invariant {
-    StateMachineAgreement() {
-        super("I12");
-    }
 
     @Override
     @Nullable String onApply(

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * commit of an index becomes the history that later commits are compared with.
  */
 final class StateMachineSafety extends Invariant {
-    StateMachineSafety() {
-        super("I5");
-    }
 
     @Override
     @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {

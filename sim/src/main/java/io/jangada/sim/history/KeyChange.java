@@ -12,6 +12,11 @@ public record KeyChange(String key, @Nullable String value) {
         return changes.stream().sorted(Comparator.comparing(KeyChange::key)).toList();
     }
 
+    /** Returns the state of the key after {@code revision} has made this change. */
+    Read readAt(long revision) {
+        return value == null ? Read.absent(key) : new Read(key, value, revision);
+    }
+
     @Override
     public String toString() {
         return value == null ? key + " removed" : key + "=" + value;

@@ -1,7 +1,7 @@
 package io.jangada.sim.history;
 
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A client's request to the store, as recorded in a history. */
 public sealed interface Request {
@@ -89,7 +89,7 @@ public sealed interface Request {
 
         @Override
         public List<String> keys() {
-            return java.util.stream.Stream.of(
+            return Stream.of(
                             conditions.stream().map(Condition::key),
                             then.stream().map(Put::key),
                             otherwise.stream())
@@ -100,13 +100,8 @@ public sealed interface Request {
 
         @Override
         public String toString() {
-            return "txn(if "
-                    + conditions
-                    + " then "
-                    + then
-                    + " else "
-                    + otherwise.stream().collect(Collectors.joining(", ", "get(", ")"))
-                    + ")";
+            return "txn(if %s then %s else get(%s))"
+                    .formatted(conditions, then, String.join(", ", otherwise));
         }
     }
 }

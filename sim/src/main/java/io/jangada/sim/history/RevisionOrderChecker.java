@@ -9,6 +9,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -17,8 +19,8 @@ import java.util.TreeMap;
  * <p>Each response carries the store's revision, which fixes the operation's position in the only
  * possible order: a write at its revision, and any other operation after the write of its revision.
  * It remains to compare that order with real time, and each response with the writes before it. The
- * check reports no false violations. It finds all violations if no outcome is unknown, or if it is
- * given the committed revisions.
+ * committed revisions give the writes with an unknown outcome their positions. The check reports no
+ * false violations.
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
@@ -28,14 +30,11 @@ public final class RevisionOrderChecker {
 
     private final List<PositionedOperation> positioned = new ArrayList<>();
     private final TreeMap<Long, ClientOperation> writers = new TreeMap<>();
-    private final KnownVersions versions = new KnownVersions();
+
+    /** The states of each key, by the revision that created them. */
+    private final Map<String, TreeMap<Long, Read>> versions = new HashMap<>();
 
     private RevisionOrderChecker() {}
-
-    /** Returns a description of the first violation, or null if none is found. */
-    public static @Nullable String violation(ClientHistory history) {
-        return new RevisionOrderChecker().check(history, null);
-    }
 
     /**
      * Returns a description of the first violation, or null if none is found.
@@ -47,18 +46,14 @@ public final class RevisionOrderChecker {
         return new RevisionOrderChecker().check(history, committed);
     }
 
-    private @Nullable String check(
-            ClientHistory history, @Nullable List<CommittedRevision> committed) {
+    private @Nullable String check(ClientHistory history, List<CommittedRevision> committed) {
         List<ClientOperation> operations =
                 history.operations().stream()
                         .sorted(Comparator.comparingLong(ClientOperation::invoked))
                         .toList();
         String violation = findDuplicateRevision(operations);
         if (violation == null) {
-            violation =
-                    committed == null
-                            ? inferVersions(operations)
-                            : loadCommitted(operations, committed);
+            violation = loadCommitted(operations, committed);
         }
         if (violation == null) {
             violation = checkRealTimeOrder();
@@ -92,24 +87,6 @@ public final class RevisionOrderChecker {
         return changed ? 2 * revision : 2 * revision + 1;
     }
 
-    private @Nullable String inferVersions(List<ClientOperation> operations) {
-        writers.forEach((revision, writer) -> versions.add(revision, writer.request().changes()));
-        operations.stream()
-                .filter(ClientOperation::isIndeterminateWrite)
-                .forEach(versions::addIndeterminate);
-        for (ClientOperation operation : operations) {
-            Response response = operation.response();
-            for (Read read : response == null ? List.<Read>of() : response.reads()) {
-                boolean made = read.value() == null || writers.containsKey(read.modRevision());
-                if (!made && !versions.recordRead(read, operation)) {
-                    return "%s read %s, which no client can have written"
-                            .formatted(operation, read);
-                }
-            }
-        }
-        return null;
-    }
-
     private @Nullable String loadCommitted(
             List<ClientOperation> operations, List<CommittedRevision> committed) {
         Map<List<KeyChange>, Deque<ClientOperation>> indeterminate = new HashMap<>();
@@ -127,7 +104,9 @@ public final class RevisionOrderChecker {
                 throw new IllegalArgumentException(
                         "expected revision " + last + " next, but got " + commit);
             }
-            versions.add(last, commit.changes());
+            for (KeyChange change : commit.changes()) {
+                versionsOf(change.key()).put(last, change.readAt(last));
+            }
             ClientOperation writer = writers.get(last);
             if (writer == null) {
                 // Take the earliest invocation, which is the least likely to contradict real time.
@@ -185,49 +164,29 @@ public final class RevisionOrderChecker {
         if (before < ClientHistory.FIRST_REVISION) {
             return operation + " reports a revision before the store's first";
         }
-        long gaps = versions.countUnexplained(ClientHistory.FIRST_REVISION, revision);
-        if (gaps > versions.countIndeterminateUpTo(operation.returned())) {
-            return operation
-                    + " reports a revision that needs more writes than the clients requested";
-        }
-        Map<String, Read> current = new HashMap<>();
-        for (String key : request.keys()) {
-            Read read = versions.certainState(key, before);
-            if (read != null) {
-                current.put(key, read);
-            }
-        }
-        if (current.size() == request.keys().size()) {
-            Response expected =
-                    SequentialStore.respond(request, key -> known(current, key), before);
-            return response.equals(expected)
-                    ? null
-                    : "%s should have returned %s%s"
-                            .formatted(operation, expected, describeLastWrites(request, before));
-        }
-        for (Read read : response.reads()) {
-            Read expected = current.get(read.key());
-            boolean fits =
-                    expected == null
-                            ? versions.isPossible(read, before, operation)
-                            : expected.equals(read);
-            if (!fits) {
-                return "%s read %s, which is impossible at that revision%s"
-                        .formatted(operation, read, describeLastWrites(request, before));
-            }
-        }
-        return null;
+        Response expected =
+                SequentialStore.respond(request, key -> versionAt(key, before).getValue(), before);
+        return response.equals(expected)
+                ? null
+                : "%s should have returned %s%s"
+                        .formatted(operation, expected, describeLastWrites(request, before));
     }
 
-    private static Read known(Map<String, Read> current, String key) {
-        return current.getOrDefault(key, Read.absent(key));
+    private NavigableMap<Long, Read> versionsOf(String key) {
+        return versions.computeIfAbsent(
+                key,
+                absent -> new TreeMap<>(Map.of(ClientHistory.FIRST_REVISION, Read.absent(key))));
+    }
+
+    private Map.Entry<Long, Read> versionAt(String key, long revision) {
+        return Objects.requireNonNull(versionsOf(key).floorEntry(revision));
     }
 
     /** Describes the last write to each key of {@code request}, for a violation message. */
     private String describeLastWrites(Request request, long revision) {
         StringBuilder text = new StringBuilder();
         for (String key : request.keys()) {
-            ClientOperation writer = writers.get(versions.lastChangeRevision(key, revision));
+            ClientOperation writer = writers.get(versionAt(key, revision).getKey());
             if (writer != null) {
                 text.append("; the last change of ").append(key).append(" was ").append(writer);
             }

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  * The product's {@link DurableDatabase} in one process. Commands pass through a workload's {@link
  * Checker}, and everything that concerns the disk goes straight to the database.
  */
-public final class EngineDatabase implements DurableStateMachine<Result> {
+public record EngineDatabase(DurableDatabase database, Checker checker, Choice choice)
+        implements DurableStateMachine<Result> {
     /** The share of snapshots in the logical format, which a member on the heap would send. */
     private static final double LOGICAL_SNAPSHOTS = 0.3;
 
@@ -49,22 +50,8 @@ public final class EngineDatabase implements DurableStateMachine<Result> {
         default void onCrashed() {}
     }
 
-    private final DurableDatabase database;
-    private final Checker checker;
-    private final Choice choice;
-
-    EngineDatabase(DurableDatabase database, Checker checker, Choice choice) {
-        this.database = database;
-        this.checker = checker;
-        this.choice = choice;
-    }
-
     Store store() {
         return database.store();
-    }
-
-    public Checker checker() {
-        return checker;
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class EngineStorage implements MachineStorage<Result> {
 
     @Override
     public void completeFlushes() {
-        boolean unused = directory.completeFlushes();
+        directory.completeFlushes();
         directory.missCache(choice.happens(0.5));
     }
 
@@ -102,7 +102,7 @@ public final class EngineStorage implements MachineStorage<Result> {
 
     @Override
     public void discard() {
-        String unused = directory.setAside();
+        directory.setAside();
     }
 
     /** The directory, in which the process may die just before or after an activation. */

@@ -59,13 +59,11 @@ final class HistoryMapper {
     }
 
     private static Compare compare(Condition condition) {
-        Span span = span(condition.key());
-        return switch (condition) {
-            case Condition.Modified(var key, long revision) ->
-                    Compare.of(span, Compare.Target.MOD, Compare.Relation.EQUAL, revision);
-            case Condition.Valued(var key, String value) ->
-                    Compare.of(span, Compare.Relation.EQUAL, Value.of(value));
-        };
+        return Compare.of(
+                span(condition.key()),
+                Compare.Target.MOD,
+                Compare.Relation.EQUAL,
+                condition.revision());
     }
 
     static Response response(Request request, Result result) {
@@ -75,24 +73,15 @@ final class HistoryMapper {
                     Response.deleted(delete.revision(), (int) delete.deleted());
             case Result.RangeResult range ->
                     Response.read(range.revision(), read(request.keys().getFirst(), range));
-            case Result.TxnResult txn -> txn(request, txn);
-            case Result.CompactResult ignored -> throw unexpected(request, result);
-            case Result.Done ignored -> throw unexpected(request, result);
-            case Refusal ignored -> throw unexpected(request, result);
+            case Result.TxnResult txn when txn.succeeded() -> Response.written(txn.revision());
+            case Result.TxnResult txn when request instanceof Request.Txn sent -> failed(sent, txn);
+            default ->
+                    throw new IllegalStateException(
+                            request + " received an unexpected result: " + result);
         };
     }
 
-    private static IllegalStateException unexpected(Request request, Result result) {
-        return new IllegalStateException(request + " received an unexpected result: " + result);
-    }
-
-    private static Response txn(Request request, Result.TxnResult result) {
-        if (result.succeeded()) {
-            return Response.written(result.revision());
-        }
-        if (!(request instanceof Request.Txn txn)) {
-            throw new IllegalStateException(request + " received an unexpected result: " + result);
-        }
+    private static Response failed(Request.Txn txn, Result.TxnResult result) {
         List<Read> reads = new ArrayList<>();
         for (int i = 0; i < result.results().size(); i++) {
             if (result.results().get(i) instanceof Result.RangeResult range) {

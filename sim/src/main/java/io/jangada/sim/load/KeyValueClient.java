@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * One client of {@link KeyValueLoad}. It sends one request at a time, and retries on other members
@@ -100,7 +101,7 @@ final class KeyValueClient {
             return new Request.Delete(key);
         }
         List<Condition> conditions =
-                List.of(new Condition.Modified(key, seenRevisions.getOrDefault(key, 0L)));
+                List.of(new Condition(key, seenRevisions.getOrDefault(key, 0L)));
         List<Request.Put> then = new ArrayList<>(List.of(put(key)));
         String other = key();
         if (!other.equals(key)) {
@@ -158,24 +159,18 @@ final class KeyValueClient {
                             idempotent, cluster.members(), timeouts, now, deadline);
             cluster.after(
                     attemptTimeoutNanos, () -> onFailure(attemptGeneration, member, Failure.SLOW));
+            Consumer<Answer<Result>> done = answer -> onResponse(attemptGeneration, member, answer);
             if (request instanceof Request.Get get) {
                 cluster.<Result>read(
                         member,
                         machine ->
                                 KeyValueLoad.store(machine)
                                         .range(Range.of(HistoryMapper.span(get.key()))),
-                        answer -> onResponse(attemptGeneration, member, answer));
+                        done);
             } else if (session != null && id != null) {
-                session.propose(
-                        member,
-                        id,
-                        command(),
-                        answer -> onResponse(attemptGeneration, member, answer));
+                session.propose(member, id, command(), done);
             } else {
-                cluster.propose(
-                        member,
-                        command(),
-                        answer -> onResponse(attemptGeneration, member, result(answer)));
+                cluster.propose(member, command(), answer -> done.accept(result(answer)));
             }
         }
 
@@ -231,12 +226,9 @@ final class KeyValueClient {
         }
 
         private void onSuccess(Response response) {
-            request.keys()
-                    .forEach(key -> {
-                        if (response.changed(request)) {
-                            seenRevisions.put(key, response.revision());
-                        }
-                    });
+            if (response.changed(request)) {
+                request.keys().forEach(key -> seenRevisions.put(key, response.revision()));
+            }
             response.reads().forEach(read -> seenRevisions.put(read.key(), read.modRevision()));
             end(ClientOperation.answered(number, request, invoked, cluster.now(), response));
         }

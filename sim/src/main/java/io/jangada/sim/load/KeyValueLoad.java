@@ -1,6 +1,6 @@
 package io.jangada.sim.load;
 
-import io.jangada.database.DurableDatabase;
+import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.node.StateMachine;
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -28,7 +29,7 @@ import java.util.TreeMap;
  * transactions on a few shared keys, one at a time, and retries as the product's client does. The
  * recorded history is checked for linearizability at the end. One object serves one run.
  */
-public final class KeyValueLoad implements StoreWorkload<Result> {
+public final class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
     /**
      * The size of a workload.
      *
@@ -50,8 +51,6 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
     private final List<ClientOperation> operations = new ArrayList<>();
     private final TreeMap<Long, CommittedRevision> committed = new TreeMap<>();
     private boolean sessions;
-    private boolean stopped;
-    private long acknowledged;
     private boolean undecided;
 
     /** Creates the workload for one run. */
@@ -69,27 +68,18 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
 
     @Override
     public StateMachine<Result> machine() {
-        return new RecordingDatabase();
+        return new ObservedDatabase(new Database(), this::recordRevision);
     }
 
     @Override
     public MachineStorage<Result> onEngine(MachineStorage.Host host) {
-        return new EngineStorage(host, this::recorder);
+        return ObservedDatabase.onEngine(host, this::recordRevision);
     }
 
-    private EngineDatabase.Checker recorder(DurableDatabase database) {
-        return (index, command) -> {
-            long before = database.store().revision();
-            Result result = database.apply(index, command);
-            recordRevision(database.store(), before);
-            return result;
-        };
-    }
-
-    private void recordRevision(Store store, long before) {
-        long revision = store.revision();
-        if (revision != before && !committed.containsKey(revision)) {
-            committed.put(revision, HistoryMapper.commit(store, revision));
+    /** Records the changes of each revision when the first member applies it. */
+    private void recordRevision(long index, Bytes command, Result result, Store store) {
+        if (store.revision() > ClientHistory.FIRST_REVISION) {
+            committed.computeIfAbsent(store.revision(), next -> HistoryMapper.commit(store, next));
         }
     }
 
@@ -99,38 +89,15 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
         sessions = true;
     }
 
-    /**
-     * The product's database, which also records the changes of each revision when the first member
-     * applies it.
-     */
-    private final class RecordingDatabase extends ObservedDatabase {
-        @Override
-        public Result apply(long index, Bytes command) {
-            long before = database.store().revision();
-            Result result = database.apply(index, command);
-            recordRevision(database.store(), before);
-            return result;
-        }
-    }
-
     /** Returns the store's revision. {@code machine} must have been created by this workload. */
     public static long revision(StateMachine<Result> machine) {
         return store(machine).revision();
     }
 
     static Store store(StateMachine<Result> machine) {
-        if (machine instanceof EngineDatabase onEngine) {
-            return onEngine.store();
-        }
-        if (machine instanceof RecordingDatabase recording) {
-            return recording.database.store();
-        }
-        throw new IllegalArgumentException("the state machine was not created by KeyValueLoad");
-    }
-
-    @Override
-    public long digest(Result result) {
-        return HistoryMapper.digest(result);
+        return machine instanceof EngineDatabase onEngine
+                ? onEngine.store()
+                : ((ObservedDatabase) machine).database().store();
     }
 
     @Override
@@ -144,28 +111,14 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
     }
 
     @Override
-    public void stop() {
-        stopped = true;
-    }
-
-    boolean isStopped() {
-        return stopped;
-    }
-
-    @Override
     public boolean isIdle() {
         return clients.stream().allMatch(KeyValueClient::isIdle);
-    }
-
-    @Override
-    public long acknowledged() {
-        return acknowledged;
     }
 
     void record(ClientOperation operation) {
         operations.add(operation);
         if (operation.response() != null && operation.response().changed(operation.request())) {
-            acknowledged++;
+            countAcknowledged();
         }
     }
 
@@ -220,12 +173,7 @@ public final class KeyValueLoad implements StoreWorkload<Result> {
     /** Returns the history, with the requests still in flight as operations of unknown outcome. */
     private ClientHistory history() {
         List<ClientOperation> all = new ArrayList<>(operations);
-        clients.forEach(client -> {
-            ClientOperation waiting = client.inFlight();
-            if (waiting != null) {
-                all.add(waiting);
-            }
-        });
+        clients.stream().map(KeyValueClient::inFlight).filter(Objects::nonNull).forEach(all::add);
         return new ClientHistory(all);
     }
 }

@@ -28,14 +28,14 @@ final class ModelMachine implements DurableStateMachine<Result> {
 
     private final ModelMachineStorage storage;
     private final Choice choice;
-    private final SessionLoad.ApplyListener listener;
+    private final WriteLedger ledger;
     private final boolean seekable;
     private ModelMachineState state = ModelMachineState.INITIAL;
 
-    ModelMachine(ModelMachineStorage storage, Choice choice, SessionLoad.ApplyListener listener) {
+    ModelMachine(ModelMachineStorage storage, Choice choice, WriteLedger ledger) {
         this.storage = storage;
         this.choice = choice;
-        this.listener = listener;
+        this.ledger = ledger;
         this.seekable = choice.happens(0.6);
     }
 
@@ -49,7 +49,7 @@ final class ModelMachine implements DurableStateMachine<Result> {
     public Result apply(long index, Bytes command) {
         state = state.apply(index, command);
         Result result = state.result();
-        listener.onApplied(index, command, result);
+        ledger.onApplied(index, command, result);
         return result;
     }
 

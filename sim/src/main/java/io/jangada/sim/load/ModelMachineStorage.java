@@ -18,7 +18,7 @@ final class ModelMachineStorage implements MachineStorage<Result> {
 
     private final Host host;
     private final Choice choice;
-    private final SessionLoad.ApplyListener listener;
+    private final WriteLedger ledger;
 
     /** The durable state, followed by the states that are not durable yet. */
     private final List<ModelMachineState> states = new ArrayList<>();
@@ -26,16 +26,16 @@ final class ModelMachineStorage implements MachineStorage<Result> {
     /** How many states after the durable one a requested flush covers. */
     private int flushing;
 
-    ModelMachineStorage(Host host, SessionLoad.ApplyListener listener) {
+    ModelMachineStorage(Host host, WriteLedger ledger) {
         this.host = host;
         this.choice = host.choice();
-        this.listener = listener;
+        this.ledger = ledger;
         states.add(ModelMachineState.INITIAL);
     }
 
     @Override
     public DurableStateMachine<Result> newMachine() {
-        return new ModelMachine(this, host.choice(), listener);
+        return new ModelMachine(this, host.choice(), ledger);
     }
 
     ModelMachineState newest() {

@@ -1,7 +1,8 @@
 package io.jangada.sim.load;
 
-import io.jangada.database.DurableDatabase;
+import io.jangada.database.Database;
 import io.jangada.kv.Result;
+import io.jangada.kv.Store;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
@@ -27,7 +28,7 @@ import java.util.Objects;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class SessionLoad implements StoreWorkload<Result> {
+public final class SessionLoad extends ClientLoad implements StoreWorkload<Result> {
     /** The limit of the session table that a further client exceeds. */
     public enum Flood {
         NONE,
@@ -45,23 +46,14 @@ public final class SessionLoad implements StoreWorkload<Result> {
             WriteLedger ledger,
             SessionCommands commands) {}
 
-    /** Observes each command that a state machine has applied. */
-    @FunctionalInterface
-    interface ApplyListener {
-        void onApplied(long index, Bytes command, Result result);
-    }
-
     private static final long COMPACTION_INTERVAL_NANOS = 1_000_000_000;
 
     private final KeyValueLoad.Size size;
     private final Flood flood;
     private final int entryBytesMax;
-    private final ViolationReporter reporter = new ViolationReporter();
     private final WriteLedger ledger = new WriteLedger(reporter);
     private final List<SessionClient> clients = new ArrayList<>();
     private @Nullable SessionLifetimeCheck lifetimes;
-    private boolean stopped;
-    private long acknowledged;
     private long revision;
 
     private SessionLoad(KeyValueLoad.Size size, Flood flood, Setup setup) {
@@ -90,7 +82,7 @@ public final class SessionLoad implements StoreWorkload<Result> {
             long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
         return load.world(seed, setup, faults)
-                .withDurableMachines(host -> new ModelMachineStorage(host, load.ledger::onApplied));
+                .withDurableMachines(host -> new ModelMachineStorage(host, load.ledger));
     }
 
     /** Like {@link #world}, with the database on a storage engine. */
@@ -102,16 +94,12 @@ public final class SessionLoad implements StoreWorkload<Result> {
 
     @Override
     public MachineStorage<Result> onEngine(MachineStorage.Host host) {
-        return new EngineStorage(host, this::checker);
+        return ObservedDatabase.onEngine(host, this::onApplied);
     }
 
-    private EngineDatabase.Checker checker(DurableDatabase database) {
-        return (index, command) -> {
-            Result result = database.apply(index, command);
-            ledger.onApplied(index, command, result);
-            revision = Math.max(revision, database.store().revision());
-            return result;
-        };
+    private void onApplied(long index, Bytes command, Result result, Store store) {
+        ledger.onApplied(index, command, result);
+        revision = Math.max(revision, store.revision());
     }
 
     private World<Result> world(long seed, Setup setup, List<Trouble> faults) {
@@ -122,28 +110,7 @@ public final class SessionLoad implements StoreWorkload<Result> {
 
     @Override
     public StateMachine<Result> machine() {
-        return new LedgerDatabase();
-    }
-
-    /** The product's database, which tells the ledger what it applies. */
-    private final class LedgerDatabase extends ObservedDatabase {
-        @Override
-        public Result apply(long index, Bytes command) {
-            Result result = database.apply(index, command);
-            ledger.onApplied(index, command, result);
-            revision = Math.max(revision, database.store().revision());
-            return result;
-        }
-
-        @Override
-        public boolean maintain() {
-            return database.maintain();
-        }
-    }
-
-    @Override
-    public long digest(Result result) {
-        return HistoryMapper.digest(result);
+        return new ObservedDatabase(new Database(), this::onApplied);
     }
 
     @Override
@@ -177,7 +144,7 @@ public final class SessionLoad implements StoreWorkload<Result> {
         cluster.after(
                 COMPACTION_INTERVAL_NANOS,
                 () -> {
-                    if (!stopped) {
+                    if (!isStopped()) {
                         Bytes command = SessionCommands.compact(revision);
                         cluster.propose(choice.below(cluster.members()), command, answer -> {});
                         compactRegularly(cluster, choice);
@@ -186,31 +153,7 @@ public final class SessionLoad implements StoreWorkload<Result> {
     }
 
     @Override
-    public void stop() {
-        stopped = true;
-    }
-
-    boolean isStopped() {
-        return stopped;
-    }
-
-    @Override
     public boolean isIdle() {
         return clients.stream().allMatch(SessionClient::isIdle);
-    }
-
-    @Override
-    public long acknowledged() {
-        return acknowledged;
-    }
-
-    void countAcknowledged() {
-        acknowledged++;
-    }
-
-    /** Always null, because violations are reported as they occur. */
-    @Override
-    public @Nullable String check() {
-        return null;
     }
 }

@@ -83,18 +83,15 @@ final class WriteLedger {
         }
 
         private void reportOtherResponse(long index, Result told) {
-            report(
-                    "was answered with a result of entry %d (digest %x), but %s"
-                            .formatted(
-                                    index,
-                                    HistoryMapper.digest(told),
-                                    effect == null
-                                            ? "was never applied"
-                                            : "was applied at entry %d (digest %x)"
-                                                    .formatted(
-                                                            effect.index(),
-                                                            HistoryMapper.digest(
-                                                                    effect.result()))));
+            String truth =
+                    effect == null
+                            ? "was never applied"
+                            : "was applied at " + describe(effect.index(), effect.result());
+            report("was answered with a result of " + describe(index, told) + ", but " + truth);
+        }
+
+        private static String describe(long index, Result result) {
+            return "entry %d (digest %x)".formatted(index, HistoryMapper.digest(result));
         }
 
         private void onApplied(long index, Result result) {

@@ -156,11 +156,8 @@ public final class StoreModel {
                 requireLease(put);
                 return put(put);
             }
-            case DeleteRange delete -> {
-                return delete(delete);
-            }
-            case Txn txn -> {
-                return execute(txn);
+            case Operation operation -> {
+                return execute(operation);
             }
             case Compact(long to) -> {
                 require(to > compactRevision, Refusal.COMPACTED);

@@ -72,13 +72,7 @@ final class BruteForceChecker {
             }
             case Request.Txn txn -> {
                 for (Condition condition : txn.conditions()) {
-                    holds &=
-                            switch (condition) {
-                                case Condition.Modified(String key, long mod) ->
-                                        revisions.getOrDefault(key, 0L) == mod;
-                                case Condition.Valued(String key, String value) ->
-                                        value.equals(values.get(key));
-                            };
+                    holds &= revisions.getOrDefault(condition.key(), 0L) == condition.revision();
                 }
                 if (holds) {
                     puts.addAll(txn.then());

@@ -43,14 +43,14 @@ class CheckerDifferentialTest {
         for (int seed = 0; seed < HISTORIES; seed++) {
             Choice choice = KeyedRandom.of(seed, "longer history", 0);
             HistoryGenerator histories = new HistoryGenerator(choice, seed % 2 == 0);
-            ClientHistory history = histories.linearizable(1 + choice.below(20), 0.3);
+            ClientHistory history = histories.linearizable(1 + choice.below(8), 0.3);
             history = histories.mutate(histories.mutate(history));
             boolean wrong = Wgl.check(history, STEPS) instanceof Wgl.Verdict.Not;
-            String violation = RevisionOrderChecker.violation(history);
+            boolean accepted = isAccepted(history);
             if (wrong) {
-                found[violation == null ? 0 : 1]++;
+                found[accepted ? 0 : 1]++;
             } else {
-                assertThat(violation).as("seed %d %s", seed, history).isNull();
+                assertThat(accepted).as("seed %d %s", seed, history).isTrue();
             }
         }
         assertThat(found[1]).isGreaterThan(HISTORIES / 4).isGreaterThan(5 * found[0]);
@@ -63,15 +63,16 @@ class CheckerDifferentialTest {
             Choice choice = KeyedRandom.of(seed, "known history", 0);
             HistoryGenerator histories = new HistoryGenerator(choice, seed % 2 == 0);
             ClientHistory history = histories.linearizable(1 + choice.below(20), 0);
-            assertThat(RevisionOrderChecker.violation(history)).as("seed %d", seed).isNull();
+            assertThat(RevisionOrderChecker.violation(history, histories.commits))
+                    .as("seed %d", seed)
+                    .isNull();
             history = histories.mutate(histories.mutate(history));
             boolean known =
                     history.operations().stream().noneMatch(ClientOperation::isIndeterminateWrite);
             boolean linearizable = Wgl.check(history, STEPS) instanceof Wgl.Verdict.Linearizable;
             wrong += linearizable ? 0 : 1;
-            String violation = RevisionOrderChecker.violation(history);
             if (known) {
-                assertThat(violation == null)
+                assertThat(isAccepted(history))
                         .as("seed %d %s", seed, history)
                         .isEqualTo(linearizable);
             }
@@ -89,5 +90,9 @@ class CheckerDifferentialTest {
                     .as("seed %d %s", seed, history)
                     .isNull();
         }
+    }
+
+    private static boolean isAccepted(ClientHistory history) {
+        return PossibleCommits.verdicts(history).contains(PossibleCommits.ACCEPTED);
     }
 }

@@ -65,9 +65,8 @@ final class HistoryGenerator {
     }
 
     private Condition condition(String key) {
-        return choice.happens(0.5)
-                ? new Condition.Modified(key, choice.below(4))
-                : new Condition.Valued(key, value());
+        return new Condition(
+                key, choice.happens(0.4) ? state.key(key).modRevision() : choice.below(4));
     }
 
     private String key() {

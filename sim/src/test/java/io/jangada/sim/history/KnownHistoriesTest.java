@@ -76,7 +76,7 @@ class KnownHistoriesTest {
     void detectsTwoSuccessfulCompareAndSwapsOnSameRevision() {
         Request increment =
                 new Request.Txn(
-                        List.of(new Condition.Modified("a", 2)),
+                        List.of(new Condition("a", 2)),
                         List.of(new Request.Put("a", "2")),
                         List.of("a"));
         assertViolation(
@@ -116,11 +116,11 @@ class KnownHistoriesTest {
         assertViolation(
                 "a=7@2", put(1, "a", "1", 0, 10, 2), get(2, 20, 30, 2, new Read("a", "7", 2)));
         assertViolation(
-                "which no client can have written",
+                "should have returned",
                 ClientOperation.unknown(1, new Request.Put("a", "1"), 0),
                 get(2, 20, 30, 2, new Read("a", "7", 2)));
         assertViolation(
-                "which no client can have written",
+                "should have returned",
                 ClientOperation.failed(1, new Request.Put("a", "7"), 0),
                 ClientOperation.unknown(2, new Request.Put("b", "7"), 0),
                 get(2, 20, 30, 2, new Read("a", "7", 2)));
@@ -134,9 +134,9 @@ class KnownHistoriesTest {
 
     @Test
     void detectsRevisionWithoutWriter() {
-        assertViolation("more writes than the clients requested", put(1, "a", "1", 0, 10, 3));
+        assertViolation("the last committed revision is 1", put(1, "a", "1", 0, 10, 3));
         assertViolation(
-                "more writes than the clients requested",
+                "returned before client 2 put(b, 1)",
                 put(1, "a", "1", 0, 10, 3),
                 ClientOperation.unknown(2, new Request.Put("b", "1"), 11));
         assertViolation("before the store's first", put(1, "a", "1", 0, 10, 1));
@@ -178,7 +178,7 @@ class KnownHistoriesTest {
     @Test
     void detectsIndeterminateWriteReadBeforeItsInvocation() {
         assertViolation(
-                "which no client can have written",
+                "returned before client 1 put(a, 1)",
                 get(2, 10, 20, 2, new Read("a", "1", 2)),
                 ClientOperation.unknown(1, new Request.Put("a", "1"), 30));
     }
@@ -188,7 +188,7 @@ class KnownHistoriesTest {
         ClientOperation one = put(1, "a", "1", 0, 10, 2);
         ClientOperation last = put(1, "b", "1", 20, 30, 4);
         assertViolation(
-                "no a, which is impossible",
+                "no a should have returned",
                 one,
                 ClientOperation.unknown(2, new Request.Put("a", "2"), 11),
                 last,
@@ -204,10 +204,9 @@ class KnownHistoriesTest {
                 ClientOperation.unknown(2, new Request.Delete("a"), 11),
                 get(3, 40, 50, 2, Read.absent("a")));
         Request reads =
-                new Request.Txn(
-                        List.of(new Condition.Modified("b", 9)), List.of(), List.of("a", "b"));
+                new Request.Txn(List.of(new Condition("b", 9)), List.of(), List.of("a", "b"));
         assertViolation(
-                "no b, which is impossible",
+                "no b should have returned",
                 one,
                 ClientOperation.unknown(2, new Request.Delete("a"), 11),
                 last,
@@ -222,7 +221,7 @@ class KnownHistoriesTest {
     @Test
     void detectsRevisionMixedFromTwoIndeterminateTransactions() {
         assertViolation(
-                "which no client can have written",
+                "should have returned",
                 ClientOperation.unknown(1, putBoth("1"), 0),
                 ClientOperation.unknown(2, putBoth("2"), 0),
                 get(2, 20, 30, 2, new Read("a", "1", 2)),
@@ -271,7 +270,7 @@ class KnownHistoriesTest {
                                 put(1, "b", "1", 0, 10, 2),
                                 put(1, "b", "2", 11, 20, 4),
                                 ClientOperation.unknown(2, new Request.Put("a", "1"), 30)));
-        assertThat(RevisionOrderChecker.violation(history)).contains("more writes");
+
         assertThat(
                         RevisionOrderChecker.violation(
                                 history,
@@ -314,13 +313,15 @@ class KnownHistoriesTest {
 
     private static void assertLinearizable(ClientOperation... operations) {
         ClientHistory history = new ClientHistory(List.of(operations));
-        assertThat(RevisionOrderChecker.violation(history)).isNull();
+        assertThat(PossibleCommits.verdicts(history)).contains(PossibleCommits.ACCEPTED);
         assertThat(Wgl.check(history, STEPS)).isInstanceOf(Wgl.Verdict.Linearizable.class);
     }
 
     private static void assertViolation(String sentence, ClientOperation... operations) {
         ClientHistory history = new ClientHistory(List.of(operations));
-        assertThat(RevisionOrderChecker.violation(history)).contains(sentence);
+        assertThat(PossibleCommits.verdicts(history))
+                .doesNotContain(PossibleCommits.ACCEPTED)
+                .anyMatch(verdict -> verdict.contains(sentence));
         assertThat(Wgl.check(history, STEPS)).isInstanceOf(Wgl.Verdict.Not.class);
     }
 

@@ -89,7 +89,7 @@ class WglTest {
                     ClientOperation.unknown(
                             i,
                             new Request.Txn(
-                                    List.of(new Condition.Modified("x", 0)),
+                                    List.of(new Condition("x", 0)),
                                     List.of(new Request.Put("b", "" + i)),
                                     List.of()),
                             0));

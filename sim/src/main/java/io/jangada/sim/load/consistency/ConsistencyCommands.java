@@ -20,8 +20,8 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.load.database.ModelProposal;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Generates the commands of {@link ConsistencyLoad}. A log entry names its command's kind in its
@@ -31,6 +31,10 @@ final class ConsistencyCommands {
     private static final int KEYS = 8;
     private static final int LEASES = 4;
     private static final List<Kind> KINDS = List.of(Kind.values());
+    private static final List<Kind> WEIGHTED_KINDS =
+            KINDS.stream()
+                    .flatMap(kind -> Collections.nCopies(kind.weight, kind).stream())
+                    .toList();
 
     private enum Kind {
         PUT(8),
@@ -67,7 +71,7 @@ final class ConsistencyCommands {
     }
 
     Bytes nextEntry() {
-        Kind kind = drawKind();
+        Kind kind = WEIGHTED_KINDS.get(choice.below(WEIGHTED_KINDS.size()));
         Bytes command = generate(kind);
         ByteBuffer entry = ByteBuffer.allocate(1 + command.size());
         return Bytes.owned(entry.put((byte) KINDS.indexOf(kind)).put(command.buffer()).array());
@@ -76,17 +80,6 @@ final class ConsistencyCommands {
     /** Returns a command of the same kind as the one in {@code entry}. */
     Bytes similarCommand(Bytes entry) {
         return generate(KINDS.get(entry.at(0)));
-    }
-
-    private Kind drawKind() {
-        int left = choice.below(Stream.of(Kind.values()).mapToInt(kind -> kind.weight).sum());
-        for (Kind kind : Kind.values()) {
-            left -= kind.weight;
-            if (left < 0) {
-                return kind;
-            }
-        }
-        throw new IllegalStateException("the draw exceeds the sum of the weights");
     }
 
     private Bytes generate(Kind kind) {

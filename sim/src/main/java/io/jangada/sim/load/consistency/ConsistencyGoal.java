@@ -34,12 +34,12 @@ final class ConsistencyGoal implements HealingGoal {
 
     @Override
     public @Nullable String missing(List<ServerId> participants) {
-        long lastCommand = load.injector().lastCommandIndex();
+        long lastCommand = load.injector.lastCommandIndex();
         Members configuration = null;
         StoreCensus census = new StoreCensus();
         Map<ServerId, StoreCensus.Group> groups = new TreeMap<>();
         for (ServerId id : participants) {
-            DivergingReplica replica = load.running().get(id);
+            DivergingReplica replica = load.running.get(id);
             if (replica == null || replica.appliedIndex() < lastCommand) {
                 return id + " has applied every command";
             }
@@ -59,8 +59,7 @@ final class ConsistencyGoal implements HealingGoal {
         }
         hasMajority = census.majority(configuration) != null;
         for (Map.Entry<ServerId, StoreCensus.Group> entry : groups.entrySet()) {
-            ConsistencyHost host =
-                    Objects.requireNonNull(load.running().get(entry.getKey())).host();
+            ConsistencyHost host = Objects.requireNonNull(load.running.get(entry.getKey())).host();
             if (hasMajority && !entry.getValue().isMajority(configuration)) {
                 return "%s has the majority's store; it is %s, and the groups with equal stores are %s"
                         .formatted(host.id(), host.checker().trust(), census);
@@ -93,11 +92,10 @@ final class ConsistencyGoal implements HealingGoal {
 
     @Override
     public void onReached() {
-        load.reporter()
-                .count(
-                        hasMajority
-                                ? ConsistencyCase.ENDED_IN_AGREEMENT
-                                : ConsistencyCase.ENDED_WITHOUT_MAJORITY);
+        load.reporter.count(
+                hasMajority
+                        ? ConsistencyCase.ENDED_IN_AGREEMENT
+                        : ConsistencyCase.ENDED_WITHOUT_MAJORITY);
         load.end();
     }
 }

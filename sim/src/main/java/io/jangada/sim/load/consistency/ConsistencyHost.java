@@ -74,12 +74,12 @@ final class ConsistencyHost implements CheckHost {
             DurableDatabase database,
             Choice choice) {
         this.load = load;
-        this.reporter = load.reporter();
+        this.reporter = load.reporter;
         this.persistent = persistent;
         this.alarmCheck = persistent.alarmCheck;
         this.process = process;
         this.database = database;
-        this.verdictCheck = new VerdictCheck(process.id(), load.censuses(), reporter);
+        this.verdictCheck = new VerdictCheck(process.id(), load.censuses, reporter);
         CheckPolicy policy = drawPolicy(choice, load.electionTimeoutNanos());
         this.checker =
                 new ConsistencyChecker(
@@ -152,7 +152,7 @@ final class ConsistencyHost implements CheckHost {
     }
 
     private StoreImage snapshot(long index) {
-        verdictCheck.onSnapshot(index, StoreContents.of(database), load.injector().hasStruck());
+        verdictCheck.onSnapshot(index, StoreContents.of(database), load.injector.hasStruck());
         alarmCheck.onRequestHashed(index);
         if (!database.isDurable()) {
             reporter.count(ConsistencyCase.HASHED_ON_HEAP);

@@ -8,17 +8,14 @@ import io.jangada.node.StateMachine;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.load.ClientLoad;
 import io.jangada.sim.load.EngineStorage;
-import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
@@ -31,7 +28,7 @@ import java.util.TreeMap;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class ConsistencyLoad implements Workload<Result> {
+public final class ConsistencyLoad extends ClientLoad {
     private static final long SECOND = 1_000_000_000L;
     private static final long WRITE_PAUSE_MAX_NANOS = 100_000_000;
 
@@ -41,15 +38,17 @@ public final class ConsistencyLoad implements Workload<Result> {
     private final Setup setup;
     private final Choice choice;
     private final boolean diverges;
-    private final ViolationReporter reporter = new ViolationReporter();
     private final ConsistencyCommands commands;
-    private final DivergenceInjector injector;
-    private final Map<Long, StoreCensus> censuses = new TreeMap<>();
-    private final Map<ServerId, DivergingReplica> running = new TreeMap<>();
+    final DivergenceInjector injector;
+
+    /** The stores that the members had at each check, by the index of its request. */
+    final Map<Long, StoreCensus> censuses = new TreeMap<>();
+
+    /** The state machines of the members that are up. */
+    final Map<ServerId, DivergingReplica> running = new TreeMap<>();
+
     private boolean allowsChecks;
-    private boolean stopped;
     private boolean ended;
-    private long acknowledged;
 
     private ConsistencyLoad(long seed, Setup setup) {
         this.setup = setup;
@@ -89,11 +88,6 @@ public final class ConsistencyLoad implements Workload<Result> {
     }
 
     @Override
-    public long digest(Result result) {
-        return 0;
-    }
-
-    @Override
     public void start(Cluster<Result> cluster) {
         reporter.connect(cluster);
         write(cluster);
@@ -106,7 +100,7 @@ public final class ConsistencyLoad implements Workload<Result> {
 
     /** The client waits for no response, because the checks need only what the members apply. */
     private void write(Cluster<Result> cluster) {
-        if (!stopped) {
+        if (!isStopped()) {
             cluster.propose(
                     choice.below(cluster.members()), commands.nextEntry(), this::onResponse);
             cluster.after(choice.between(1, WRITE_PAUSE_MAX_NANOS), () -> write(cluster));
@@ -115,7 +109,7 @@ public final class ConsistencyLoad implements Workload<Result> {
 
     private void onResponse(Answer<Outcome.Applied<Result>> answer) {
         if (answer instanceof Answer.Got<Outcome.Applied<Result>> got) {
-            acknowledged++;
+            countAcknowledged();
             commands.observeRevision(((Result.Done) got.value().result()).revision());
         }
     }
@@ -144,24 +138,8 @@ public final class ConsistencyLoad implements Workload<Result> {
     }
 
     @Override
-    public void stop() {
-        stopped = true;
-    }
-
-    @Override
     public boolean isIdle() {
-        return stopped;
-    }
-
-    @Override
-    public long acknowledged() {
-        return acknowledged;
-    }
-
-    /** Always null, because violations are reported as they occur. */
-    @Override
-    public @Nullable String check() {
-        return null;
+        return isStopped();
     }
 
     void onClusterVersionRaised(int version) {
@@ -186,23 +164,5 @@ public final class ConsistencyLoad implements Workload<Result> {
 
     long electionTimeoutNanos() {
         return setup.core().electionTimeoutMin();
-    }
-
-    ViolationReporter reporter() {
-        return reporter;
-    }
-
-    DivergenceInjector injector() {
-        return injector;
-    }
-
-    /** The stores that the members had at each check, by the index of its request. */
-    Map<Long, StoreCensus> censuses() {
-        return censuses;
-    }
-
-    /** The state machines of the members that are up. */
-    Map<ServerId, DivergingReplica> running() {
-        return running;
     }
 }

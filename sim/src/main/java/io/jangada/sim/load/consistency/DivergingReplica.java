@@ -57,13 +57,13 @@ final class DivergingReplica implements EngineDatabase.Checker {
     public void onStarted(HostProcess<Result> process) {
         host = new ConsistencyHost(load, persistent, process, database, choice);
         host.setFaithful(openedEmpty);
-        load.running().put(process.id(), this);
+        load.running.put(process.id(), this);
     }
 
     @Override
     public void onCrashed() {
         if (host != null) {
-            load.running().remove(host.id());
+            load.running.remove(host.id());
         }
     }
 
@@ -72,7 +72,7 @@ final class DivergingReplica implements EngineDatabase.Checker {
         if (ConsistencyChecker.matches(entry)) {
             host().apply(index, entry);
         } else {
-            Bytes command = load.injector().commandFor(host().id(), index, entry);
+            Bytes command = load.injector.commandFor(host().id(), index, entry);
             if (!ConsistencyCommands.command(entry).equals(command)) {
                 host().setFaithful(false);
             }

@@ -128,9 +128,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     /** Builds a response that no client waits for, as each member does for a write in a session. */
     private void applyDespiteDamage(long index, Bytes command) {
         try {
-            Result unused =
-                    budgetedApply.apply(
-                            index, command, ResultBudget.unlimited().exceedOnCorruption());
+            budgetedApply.apply(index, command, ResultBudget.unlimited().exceedOnCorruption());
         } catch (EngineException failure) {
             reporter.violation(
                     "J1",

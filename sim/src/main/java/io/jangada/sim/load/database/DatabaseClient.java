@@ -38,10 +38,10 @@ final class DatabaseClient {
     DatabaseClient(DatabaseLoad load, Cluster<Result> cluster, int number) {
         this.load = load;
         this.cluster = cluster;
-        this.log = load.log();
+        this.log = load.log;
         this.administrator = number == 0;
         this.choice = cluster.choice("database client", number);
-        this.requests = new RequestGenerator(choice, log, load.size());
+        this.requests = new RequestGenerator(choice, log, load.size);
         this.auth = new AuthGenerator(choice, requests);
         this.member = number % cluster.members();
     }
@@ -51,7 +51,7 @@ final class DatabaseClient {
     }
 
     void scheduleNext() {
-        cluster.after(choice.between(0, 2 * load.size().pause()), this::send);
+        cluster.after(choice.between(0, 2 * load.size.pause()), this::send);
     }
 
     private void send() {
@@ -138,16 +138,15 @@ final class DatabaseClient {
     /** Runs on the member, and returns the index that the read saw. */
     private long serve(CheckedReplica replica, Consumer<CheckedReplica> query, long requiredIndex) {
         if (replica.appliedIndex() < requiredIndex) {
-            load.reporter()
-                    .violation(
-                            "I16",
-                            "a read is served at index %d after a client has seen index %d"
-                                    .formatted(replica.appliedIndex(), requiredIndex));
+            load.reporter.violation(
+                    "I16",
+                    "a read is served at index %d after a client has seen index %d"
+                            .formatted(replica.appliedIndex(), requiredIndex));
         }
         try {
             query.accept(replica);
         } catch (RuntimeException thrown) {
-            load.reporter().violation("I23", "a read throws " + thrown);
+            load.reporter.violation("I23", "a read throws " + thrown);
         }
         return replica.appliedIndex();
     }

@@ -4,10 +4,10 @@ import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.ClientLoad;
 import io.jangada.sim.load.DatabaseCase;
 import io.jangada.sim.load.EngineStorage;
 import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.load.ViolationReporter;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.HealingGoal;
 import io.jangada.sim.world.HostProcess;
@@ -26,17 +26,14 @@ import java.util.List;
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
-public final class DatabaseLoad implements StoreWorkload<Result> {
+public final class DatabaseLoad extends ClientLoad implements StoreWorkload<Result> {
     private static final int LEASE_HOLDERS = 3;
 
-    private final KeyValueLoad.Size size;
-    private final ViolationReporter reporter = new ViolationReporter();
-    private final ReferenceLog log = new ReferenceLog(reporter);
+    final KeyValueLoad.Size size;
+    final ReferenceLog log = new ReferenceLog(reporter);
     private final List<DatabaseClient> clients = new ArrayList<>();
     private @Nullable CompactionSweepCheck sweepCheck;
     private @Nullable ClusterTimers timers;
-    private boolean stopped;
-    private long acknowledged;
 
     /**
      * @param size each client comes with one watch client, and an administrator joins them. The
@@ -81,11 +78,6 @@ public final class DatabaseLoad implements StoreWorkload<Result> {
     }
 
     @Override
-    public long digest(Result result) {
-        return 0;
-    }
-
-    @Override
     public void start(Cluster<Result> cluster) {
         reporter.connect(cluster);
         // The sweep's own compaction would hide an auto-compaction that never happens.
@@ -106,7 +98,7 @@ public final class DatabaseLoad implements StoreWorkload<Result> {
 
     @Override
     public void stop() {
-        stopped = true;
+        super.stop();
         if (sweepCheck != null) {
             sweepCheck.start();
         }
@@ -118,39 +110,8 @@ public final class DatabaseLoad implements StoreWorkload<Result> {
                 && (sweepCheck == null || !sweepCheck.isRunning());
     }
 
-    @Override
-    public long acknowledged() {
-        return acknowledged;
-    }
-
-    /** Always null, because violations are reported as they occur. */
-    @Override
-    public @Nullable String check() {
-        return null;
-    }
-
-    KeyValueLoad.Size size() {
-        return size;
-    }
-
     /** Null in the legacy profile. */
     @Nullable ClusterTimers timers() {
         return timers;
-    }
-
-    ReferenceLog log() {
-        return log;
-    }
-
-    ViolationReporter reporter() {
-        return reporter;
-    }
-
-    boolean isStopped() {
-        return stopped;
-    }
-
-    void countAcknowledged() {
-        acknowledged++;
     }
 }

@@ -69,7 +69,7 @@ final class LeaseHolder {
         actAfter(2 * SECOND, choice.below(cluster.members()));
         cluster.propose(
                 target,
-                load.log().register(grant, ResultLimit.USUAL).encode(),
+                load.log.register(grant, ResultLimit.USUAL).encode(),
                 answer -> {
                     if (answer instanceof Answer.Got<Outcome.Applied<Result>>) {
                         hold(id, target, sentAt, ttl);
@@ -88,7 +88,7 @@ final class LeaseHolder {
                                     ? got.value()
                                     : LeaseExpirer.RETRY;
                     if (seconds > 0) {
-                        load.reporter().count(DatabaseCase.LEASE_RENEWED);
+                        load.reporter.count(DatabaseCase.LEASE_RENEWED);
                         hold(id, target, sentAt, seconds);
                     } else if (seconds == LeaseExpirer.GONE && id == lease) {
                         lease = 0;

@@ -34,7 +34,7 @@ final class WatchClient {
         this.load = load;
         this.cluster = cluster;
         this.choice = cluster.choice("watch client", number);
-        this.requests = new RequestGenerator(choice, load.log(), load.size());
+        this.requests = new RequestGenerator(choice, load.log, load.size);
     }
 
     void start() {
@@ -95,7 +95,7 @@ final class WatchClient {
         CheckedWatch watch =
                 new CheckedWatch(
                         () -> replica.model().store(),
-                        load.reporter(),
+                        load.reporter,
                         span,
                         revision,
                         () -> !choice.happens(slowness));
@@ -119,7 +119,7 @@ final class WatchClient {
         if (choice.happens(0.3)) {
             chooseNewWatch();
         } else if (member != previous) {
-            load.reporter().count(DatabaseCase.WATCH_RESUMED_ON_ANOTHER_MEMBER);
+            load.reporter.count(DatabaseCase.WATCH_RESUMED_ON_ANOTHER_MEMBER);
         }
     }
 }
