@@ -1,6 +1,7 @@
 package io.jangada.playground.cluster;
 
 import io.jangada.node.storage.Payload;
+import io.jangada.playground.timeline.LogView;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 
@@ -27,6 +28,10 @@ record LogEntry(long term, Payload payload) {
 
     Members members() {
         return Payload.members(payload.bytes());
+    }
+
+    LogView.Entry view() {
+        return new LogView.Entry(term, label());
     }
 
     String label() {

@@ -210,8 +210,8 @@ final class ServerProcess {
     void receive(Envelope envelope) {
         switch (envelope.message()) {
             case Message.FetchSnapshot request -> sendChunk(envelope.from(), request);
-            case Message.SnapshotChunk chunk -> onChunk(chunk, envelope.content);
-            default -> receive(envelope.from(), envelope.message(), envelope.content);
+            case Message.SnapshotChunk chunk -> onChunk(chunk, envelope.content());
+            default -> receive(envelope.from(), envelope.message(), envelope.content());
         }
     }
 

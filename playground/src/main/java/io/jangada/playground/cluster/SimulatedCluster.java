@@ -88,8 +88,7 @@ public final class SimulatedCluster {
     private void preload(List<List<Integer>> logs) {
         int term = logs.stream().flatMap(List::stream).max(Integer::compare).orElse(0);
         for (int i = 0; i < logs.size(); i++) {
-            long[] terms = logs.get(i).stream().mapToLong(Integer::longValue).toArray();
-            servers.get(i).preload(servers.get((i + 1) % servers.size()).id(), term, terms);
+            servers.get(i).preload(servers.get((i + 1) % servers.size()).id(), term, logs.get(i));
         }
         environment.network.clear();
     }

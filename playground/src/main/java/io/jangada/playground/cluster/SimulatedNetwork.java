@@ -2,7 +2,6 @@ package io.jangada.playground.cluster;
 
 import static io.jangada.playground.cluster.ClusterSettings.SERVERS_MAX;
 
-import io.jangada.playground.timeline.MessageView;
 import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.raft.Message;
@@ -64,7 +63,7 @@ final class SimulatedNetwork {
                         now + latency,
                         now + LATENCY_MAX_MICROS);
         lastArrival[source][target] = arrivesAt;
-        inFlight.add(new Envelope(++lastId, from, to, message, content, now, arrivesAt));
+        inFlight.add(new Envelope(++lastId, from, to, message, content, now, arrivesAt, false));
     }
 
     long nextEventAt() {
@@ -80,15 +79,14 @@ final class SimulatedNetwork {
         boolean ended = false;
         while (nextEventAt() <= now) {
             Envelope envelope = inFlight.remove();
-            if (envelope.pastMiddle) {
+            if (envelope.pastMiddle()) {
                 show(envelope, receiver.test(envelope) ? null : now);
                 ended = true;
             } else if (isLost(envelope)) {
                 show(envelope, now);
                 ended = true;
             } else {
-                envelope.pastMiddle = true;
-                inFlight.add(envelope);
+                inFlight.add(envelope.afterMiddle());
             }
         }
         return ended;
@@ -99,7 +97,7 @@ final class SimulatedNetwork {
     }
 
     private boolean isLost(Envelope envelope) {
-        return cut[(int) envelope.from().value()][(int) envelope.to().value()]
+        return isCut(envelope.from(), envelope.to())
                 || Math.floorMod(random.bits(), 100) < settings.lossPercent();
     }
 
@@ -156,16 +154,13 @@ final class SimulatedNetwork {
     }
 
     private void show(Envelope envelope, @Nullable Long lostAt) {
-        if (timeline.overlaps(envelope.sentAt(), envelope.arrivesAt)) {
-            timeline.add(
-                    MessageView.of(
-                            envelope.id(),
-                            envelope.from(),
-                            envelope.to(),
-                            envelope.message(),
-                            envelope.sentAt(),
-                            envelope.arrivesAt,
-                            lostAt));
-        }
+        timeline.addMessage(
+                envelope.id(),
+                envelope.from(),
+                envelope.to(),
+                envelope.message(),
+                envelope.sentAt(),
+                envelope.arrivesAt(),
+                lostAt);
     }
 }

@@ -14,7 +14,6 @@ import io.jangada.sim.chance.KeyedRandom;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** One machine: its disk, and the process that runs on it, if any. */
@@ -106,11 +105,8 @@ final class SimulatedServer {
     }
 
     /** Gives the server a log, by sending it to its core as a leader of {@code term} would. */
-    void preload(ServerId sender, long term, long[] terms) {
-        List<LogEntry> log = new ArrayList<>();
-        for (long entryTerm : terms) {
-            log.add(new LogEntry(entryTerm, LogEntry.PRELOADED));
-        }
+    void preload(ServerId sender, long term, List<Integer> terms) {
+        List<LogEntry> log = terms.stream().map(t -> new LogEntry(t, LogEntry.PRELOADED)).toList();
         StoredState sent = new StoredState(HardState.INITIAL, Snapshot.none(Members.NONE), log);
         start().preload(sender, term, sent);
         stop();
@@ -123,23 +119,13 @@ final class SimulatedServer {
         StoredState stored = disk.written();
         long compacted = stored.snapshot().lastIncludedIndex();
         long last = stored.log().size();
-        LogView log =
-                new LogView(
-                        compacted,
-                        last,
-                        LogView.newest(
-                                compacted,
-                                last,
-                                index ->
-                                        new LogView.Entry(
-                                                stored.entry(index).term(),
-                                                stored.entry(index).label())),
-                        disk.syncedIndex(),
-                        compacted,
-                        0);
-        return ServerView.down(
+        List<LogView.Entry> entries =
+                LogView.newest(compacted, last, index -> stored.entry(index).view());
+        LogView log = new LogView(compacted, last, entries, disk.syncedIndex(), compacted, 0);
+        return ServerView.withoutCore(
                 id,
                 poweredOff ? Condition.POWERED_OFF : Condition.STOPPED,
+                null,
                 stored.hardState().currentTerm(),
                 stored.hardState().votedFor(),
                 stored.latestMembers(),

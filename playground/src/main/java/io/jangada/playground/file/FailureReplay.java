@@ -3,7 +3,6 @@ package io.jangada.playground.file;
 import static io.jangada.playground.file.StepFile.STEP;
 
 import io.jangada.playground.timeline.LogView;
-import io.jangada.playground.timeline.MessageView;
 import io.jangada.playground.timeline.Narrator;
 import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
@@ -189,9 +188,10 @@ final class FailureReplay {
         servers.put(
                 id,
                 step.kind() == Kind.CRASH
-                        ? ServerView.down(
+                        ? ServerView.withoutCore(
                                 id,
                                 ServerView.Condition.STOPPED,
+                                null,
                                 raft.status().currentTerm(),
                                 raft.votedFor(),
                                 raft.members(),
@@ -205,17 +205,8 @@ final class FailureReplay {
     }
 
     private void show(Route route, Sending sent, long arrivesAt, @Nullable Long lostAt) {
-        if (timeline.overlaps(sent.at, arrivesAt)) {
-            timeline.add(
-                    MessageView.of(
-                            sent.id,
-                            route.from,
-                            route.to,
-                            route.message,
-                            sent.at,
-                            arrivesAt,
-                            lostAt));
-        }
+        timeline.addMessage(
+                sent.id, route.from, route.to, route.message, sent.at, arrivesAt, lostAt);
     }
 
     private static Bytes bytes(String base64) {

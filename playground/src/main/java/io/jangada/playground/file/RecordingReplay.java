@@ -5,10 +5,10 @@ import static io.jangada.playground.file.StepFile.STEP;
 import io.jangada.node.Recording;
 import io.jangada.node.Replay;
 import io.jangada.playground.timeline.LogView;
-import io.jangada.playground.timeline.MessageView;
 import io.jangada.playground.timeline.Narrator;
 import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
+import io.jangada.playground.timeline.ServerView.Condition;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Input;
@@ -97,11 +97,11 @@ final class RecordingReplay implements Replay.Listener {
         ServerId self = raft.status().self();
         if (step.input() instanceof Input.Receive(var from, var message)) {
             hear(from, message);
-            show(from, self, message, at - STEP + 1, at);
+            timeline.addMessage(++lastId, from, self, message, at - STEP + 1, at, null);
         }
         for (Output output : outputs) {
             if (output instanceof Output.Send(var to, var message)) {
-                show(self, to, message, at, at + STEP - 1);
+                timeline.addMessage(++lastId, self, to, message, at, at + STEP - 1, null);
             }
         }
         narrator.observe(at, raft);
@@ -133,13 +133,6 @@ final class RecordingReplay implements Replay.Listener {
                 };
         if (peers.containsKey(from) || peers.size() < PEERS_MAX) {
             peers.put(from, now);
-        }
-    }
-
-    private void show(ServerId from, ServerId to, Message message, long sentAt, long arrivesAt) {
-        lastId++;
-        if (timeline.overlaps(sentAt, arrivesAt)) {
-            timeline.add(MessageView.of(lastId, from, to, message, sentAt, arrivesAt, null));
         }
     }
 
@@ -181,9 +174,17 @@ final class RecordingReplay implements Replay.Listener {
                             .map(peer -> LogView.matching(raft, peer.matchIndex()))
                             .orElse(LogView.EMPTY);
             boolean outdated = heard.term < raft.status().currentTerm();
+            Standing role = outdated ? null : heard.role;
             views.add(
-                    ServerView.remote(
-                            id, outdated ? null : heard.role, heard.term, raft.members(), log));
+                    ServerView.withoutCore(
+                            id,
+                            Condition.REMOTE,
+                            role,
+                            heard.term,
+                            null,
+                            raft.members(),
+                            log,
+                            null));
         });
         return views;
     }

@@ -1,8 +1,5 @@
 package io.jangada.playground.timeline;
 
-import io.jangada.raft.Message;
-import io.jangada.raft.ServerId;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,24 +15,4 @@ public record MessageView(
         long sentAt,
         long arrivesAt,
         @Nullable Long lostAt,
-        MessageContent content) {
-
-    /** Describes a message. */
-    public static MessageView of(
-            long id,
-            ServerId from,
-            ServerId to,
-            Message message,
-            long sentAt,
-            long arrivesAt,
-            @Nullable Long lostAt) {
-        return new MessageView(
-                id,
-                ServerNames.of(from),
-                ServerNames.of(to),
-                sentAt,
-                arrivesAt,
-                lostAt,
-                MessageContent.of(message));
-    }
-}
+        MessageContent content) {}

@@ -92,10 +92,11 @@ public record ServerView(
                 driver);
     }
 
-    /** Returns the view of a server that is down, from its stored state. */
-    public static ServerView down(
+    /** Returns the view of a server that is down or remote, from what is known of it. */
+    public static ServerView withoutCore(
             ServerId id,
             Condition condition,
+            @Nullable Standing role,
             long term,
             @Nullable ServerId votedFor,
             Members members,
@@ -105,7 +106,7 @@ public record ServerView(
                 id.toString(),
                 ServerNames.of(id),
                 condition,
-                null,
+                role,
                 term,
                 nameOrNull(votedFor),
                 null,
@@ -115,25 +116,6 @@ public record ServerView(
                 log,
                 List.of(),
                 driver);
-    }
-
-    /** Returns the view of a server whose own state is not available. */
-    public static ServerView remote(
-            ServerId id, @Nullable Standing role, long term, Members members, LogView log) {
-        return new ServerView(
-                id.toString(),
-                ServerNames.of(id),
-                Condition.REMOTE,
-                role,
-                term,
-                null,
-                null,
-                List.of(),
-                -1,
-                Configuration.of(members),
-                log,
-                List.of(),
-                null);
     }
 
     private static @Nullable String nameOrNull(@Nullable ServerId id) {

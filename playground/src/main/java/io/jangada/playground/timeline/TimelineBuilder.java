@@ -1,5 +1,10 @@
 package io.jangada.playground.timeline;
 
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +40,6 @@ public final class TimelineBuilder {
         return at >= from && at < until;
     }
 
-    /** Returns whether a message that travels between these positions shows in the window. */
-    public boolean overlaps(long sentAt, long arrivesAt) {
-        return sentAt < until && arrivesAt + LOSS_MARK_LENGTH >= from;
-    }
-
     /** Adds a frame that has every server. */
     public void add(TimelineFrame frame) {
         List<ServerView> changed = new ArrayList<>();
@@ -51,9 +51,26 @@ public final class TimelineBuilder {
         frames.add(frame.withServers(changed));
     }
 
-    /** Adds a message that {@link #overlaps} the window. */
-    public void add(MessageView message) {
-        messages.add(message);
+    /** Adds a message that travels between two positions, if it shows in the window. */
+    public void addMessage(
+            long id,
+            ServerId sender,
+            ServerId receiver,
+            Message message,
+            long sentAt,
+            long arrivesAt,
+            @Nullable Long lostAt) {
+        if (sentAt < until && arrivesAt + LOSS_MARK_LENGTH >= from) {
+            messages.add(
+                    new MessageView(
+                            id,
+                            ServerNames.of(sender),
+                            ServerNames.of(receiver),
+                            sentAt,
+                            arrivesAt,
+                            lostAt,
+                            MessageContent.of(message)));
+        }
     }
 
     /** Adds an event, unless it comes after the window. */
